@@ -1,5 +1,5 @@
 /** Extracts what an operation on a versioned register wrote or saw. harness/workloads/register-schema.ts defines the shapes. */
-import type { Json } from '../harness/core/json.ts'
+import { fieldsIn, type Json } from '../harness/core/json.ts'
 
 type Version = readonly [revision: number, value: Json]
 
@@ -20,23 +20,19 @@ export function replacedBy(f: string, invoked: Json): Json | undefined {
 /** Returns the revision that an ok write or an applied compare-and-set created. */
 export function acknowledgedBy(f: string, completed: Json): number | undefined {
   if (f === 'write') return versionIn(completed)?.[0]
-  if (f !== 'cas' || !isObject(completed) || completed['applied'] !== true) return undefined
-  const revision = completed['revision']
-  return typeof revision === 'number' ? revision : undefined
+  const { applied, revision } = fieldsIn(completed)
+  return f === 'cas' && applied === true && typeof revision === 'number' ? revision : undefined
 }
 
 /** Returns the version that an ok read or a refused compare-and-set saw. */
 export function observedBy(f: string, completed: Json): Version | undefined {
   if (f === 'read') return versionIn(completed)
-  return f === 'cas' && isObject(completed) && completed['applied'] === false ? versionIn(completed['seen']) : undefined
+  const { applied, seen } = fieldsIn(completed)
+  return f === 'cas' && applied === false ? versionIn(seen) : undefined
 }
 
 function versionIn(pair: Json | undefined): Version | undefined {
   return Array.isArray(pair) && pair.length === 2 && typeof pair[0] === 'number'
     ? (pair as unknown as Version)
     : undefined
-}
-
-function isObject(value: Json): value is { readonly [name: string]: Json } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

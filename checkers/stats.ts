@@ -8,7 +8,7 @@
 import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
 import { because, type Doubt } from '../harness/core/doubts/doubt.ts'
 import type { FaultPhase } from '../harness/core/faults/fault.ts'
-import { type History, NEMESIS, NO_NAME } from '../harness/core/history/history.ts'
+import { type History, NEMESIS, NO_NAME, nemesisOps } from '../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../harness/core/history/op.ts'
 import { isProbe } from '../harness/core/probes.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
@@ -62,10 +62,7 @@ type PhaseCounts = { [phase in FaultPhase]?: number }
  */
 function countFaults(history: History): Map<string, PhaseCounts> {
   const counts = new Map<string, PhaseCounts>()
-  for (let index = 0; index < history.length; index++) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
-    if (!isFaultOp(op)) continue
+  for (const op of nemesisOps(history).filter(isFaultOp)) {
     const count = counts.get(op.f) ?? {}
     count[op.value.phase] = (count[op.value.phase] ?? 0) + 1
     counts.set(op.f, count)

@@ -4,11 +4,11 @@
  */
 
 import { EVENTUALLY } from '../harness/core/eventually.ts'
+import { fieldsIn } from '../harness/core/json.ts'
 import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { checksFailingWith, consequencesOfLoss } from '../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted } from './format.ts'
-import { fieldsOf } from './life-lines/operation.ts'
 import { type DistinctAnomaly, distinctAnomalies } from './run-sentences.ts'
 
 export type AnomalyGroup = {
@@ -83,7 +83,7 @@ function realCount({ results }: RunRecord, { checkers, anomaly: { name } }: Dist
       name === 'duplicate-effect' && stats['handledTwice'],
       // The queue checker counts lost messages by position: 'lost prefix', 'lost middle' and 'lost postfix'.
       Object.entries(stats).reduce((sum, [figure, n]) => sum + (figure.startsWith(`${name} `) ? Number(n) || 0 : 0), 0),
-      fieldsOf(stats['anomalies'] ?? null)[name],
+      fieldsIn(stats['anomalies'] ?? null)[name],
       anomalies.every((anomaly) => anomaly.name === name) ? stats['violatedKeys'] : 0,
     ])
   return Math.max(0, ...counts.filter((each) => typeof each === 'number'))

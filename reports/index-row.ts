@@ -5,6 +5,7 @@
 
 import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import type { ScenarioOutcome } from '../harness/core/fact.ts'
+import { fieldsIn } from '../harness/core/json.ts'
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
@@ -49,22 +50,22 @@ type Fields = { readonly [name: string]: unknown }
 
 /** `record` is the parsed record.json of a run, or of an attempt of a directed scenario. */
 export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
-  const { scenario, plan, startedAt, outcome, results, ...rest } = fields(record)
+  const { scenario, plan, startedAt, outcome, results, ...rest } = fieldsIn(record)
   const verdict = VERDICTS.find((each) => each === rest['verdict'])
   if (verdict === undefined) return brokenRow(path, 'its record has no verdict')
   const anomalies = anomalyNames(results)
   const following = checksFailingWith(anomalies)
   const leading = anomalyNames(
     list(results)
-      .map(fields)
+      .map(fieldsIn)
       .filter(({ isMonitor, checker }) => isMonitor !== true && !following.includes(text(checker))),
   )
   const [worst] = (leading.length > 0 ? leading : anomalies).toSorted((a, b) => severityOf(a) - severityOf(b))
   const reasons = [
-    findingsIn({ results: [{ verdict, doubts: list(rest['doubts']).map(fields) as Doubt[] }] })[0]?.sentence,
+    findingsIn({ results: [{ verdict, doubts: list(rest['doubts']).map(fieldsIn) as Doubt[] }] })[0]?.sentence,
     ...list(rest['reasons']),
     rest['stopped'],
-    ...list(results).map((result) => fields(result)['reason']),
+    ...list(results).map((result) => fieldsIn(result)['reason']),
   ]
   const why = worst === undefined ? reasons.map(text).find((reason) => reason !== '') : headlineIn(results, worst)
   const isScript = typeof plan === 'object' && plan !== null
@@ -72,12 +73,12 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
     isScript ? outcomeWord({ outcome: text(outcome) as ScenarioOutcome, verdict }) : '',
     verdict === 'valid' ? '' : (why ?? ''),
   ]
-  const run = fields(isScript ? plan : scenario)
-  const { defaults, inForce } = fields(rest['declared'])
-  const { chosen } = fields(inForce)
+  const run = fieldsIn(isScript ? plan : scenario)
+  const { defaults, inForce } = fieldsIn(rest['declared'])
+  const { chosen } = fieldsIn(inForce)
   const stored = Array.isArray(chosen) && { inForce: { applied: {}, chosen: chosen.map((each) => text(each)) } }
   const declared = 'declared' in rest ? { defaults: texts(defaults), ...stored } : undefined
-  const { ok, fail, info } = fields(fields(rest['counts'])['all'])
+  const { ok, fail, info } = fieldsIn(fieldsIn(rest['counts'])['all'])
   return {
     path,
     startedAt: text(startedAt),
@@ -112,10 +113,10 @@ export function brokenRow(path: IndexRow['path'], found: string): IndexRow {
 
 function nemesesOf(run: Fields): string {
   const nemeses = list(run['nemeses']).map((each) => {
-    const { family, target, role = target } = fields(each)
+    const { family, target, role = target } = fieldsIn(each)
     return [text(family), text(role)].filter((part) => part !== '').join(' ')
   })
-  const plans = list(run['plans']).map((each) => `plan ${text(fields(each)['name'])}`)
+  const plans = list(run['plans']).map((each) => `plan ${text(fieldsIn(each)['name'])}`)
   return [...plans, ...nemeses].join(', ') || 'none'
 }
 
@@ -125,18 +126,14 @@ function systemOf({ system, version }: Fields): string {
 
 function anomalyNames(results: unknown): readonly string[] {
   const names = list(results).flatMap((result) =>
-    list(fields(result)['anomalies']).map((anomaly) => text(fields(anomaly)['name'])),
+    list(fieldsIn(result)['anomalies']).map((anomaly) => text(fieldsIn(anomaly)['name'])),
   )
   return [...new Set(names)].filter((name) => name !== '')
 }
 
 function headlineIn(results: unknown, name: string): string {
-  const all = list(results).flatMap((result) => list(fields(result)['anomalies']).map(fields))
+  const all = list(results).flatMap((result) => list(fieldsIn(result)['anomalies']).map(fieldsIn))
   return headlineOf({ name, headline: text(all.find((anomaly) => anomaly['name'] === name)?.['headline']) })
-}
-
-function fields(json: unknown): Fields {
-  return typeof json === 'object' && json !== null && !Array.isArray(json) ? (json as Fields) : {}
 }
 
 function list(json: unknown): readonly unknown[] {
@@ -153,5 +150,5 @@ function number(json: unknown): string {
 }
 
 function texts(json: unknown): { readonly [name: string]: string } {
-  return Object.fromEntries(Object.entries(fields(json)).map(([name, value]) => [name, number(value)]))
+  return Object.fromEntries(Object.entries(fieldsIn(json)).map(([name, value]) => [name, number(value)]))
 }

@@ -1,5 +1,5 @@
 /** Finds the periods in which the history does not show that the store served. A limit is kept only if all of them are short enough. */
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { type History, nemesisOps } from '../../harness/core/history/history.ts'
 import { isPhaseOp, type RunPhase } from '../../harness/core/history/op.ts'
 import { findOutages, majorityTimer } from '../../harness/core/outages/find-outages.ts'
 import { type Conditions, isProbed, type OutageScope, type Period } from '../../harness/core/outages/outage.ts'
@@ -79,10 +79,6 @@ function longestSilence(history: History, conditions: Conditions, scope: OutageS
 
 /** Returns the time at which the phase began, or the end of a history that never reached it. */
 function startOf(history: History, phase: RunPhase): number {
-  const { process, time } = history.columns
-  for (let index = history.length - 1; index >= 0; index--) {
-    const op = process[index] === NEMESIS && history.op(index)
-    if (op && isPhaseOp(op) && op.value.phase === phase) return op.time
-  }
-  return time.at(-1) ?? 0
+  const start = [...nemesisOps(history)].findLast((op) => isPhaseOp(op) && op.value.phase === phase)
+  return start?.time ?? history.columns.time.at(-1) ?? 0
 }

@@ -5,7 +5,7 @@
 
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import { type OwnFamilies, takesStep } from '../../harness/core/faults/conduct.ts'
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { type History, nemesisOps } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
 import { listed } from '../../harness/core/listed.ts'
 import { type EffectsHistory, placeText } from './effects-history.ts'
@@ -56,9 +56,7 @@ export function whyRevived(
 function faultsOf(history: History): readonly Fault[] {
   const plannedNs = new Map<number, number>()
   const faults = new Map<number, Fault>()
-  for (let index = 0; index < history.length; index++) {
-    const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
-    if (op === undefined || !isFaultOp(op)) continue
+  for (const op of nemesisOps(history).filter(isFaultOp)) {
     const { fault: id, phase, nodes } = op.value
     const known = faults.get(id)
     if (phase === 'planned') plannedNs.set(id, op.time)

@@ -2,13 +2,13 @@
 
 import type { Value } from 'porcupine-ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Totals } from '../../harness/core/results/totals.ts'
 import type { Figures } from '../figures.ts'
 import { totalDamage } from '../log/damage.ts'
 import { type JudgedSteps, judgeSteps } from '../log/judge-steps.ts'
 import { logChecker } from '../log/log.ts'
-import { firstAtLeast } from '../log/log-table.ts'
 import { findingsOf, type LogFinding } from '../log/oddity.ts'
 import { recheckSteps } from '../log/recheck-steps.ts'
 import {
@@ -129,7 +129,7 @@ function operationsOf(inFile: readonly FileOperation[], values: Numbering): read
   return inFile.map((operation, nth) => {
     const end = operation.outcome === 'ok' ? operation.end : (operation.recorded.ended?.at ?? Number.POSITIVE_INFINITY)
     // Invocations are numbered 0, 1, 2 and so on, and a completion gets the half-step between the two around it.
-    const completion = Number.isFinite(end) ? firstAtLeast(calls, end + TICK) - 0.5 : end
+    const completion = Number.isFinite(end) ? lowerBound(calls, end + TICK) - 0.5 : end
     return stepOperationOf(operation, steps[nth] ?? NONE, habit.commitsPolls, nth, completion)
   })
 }

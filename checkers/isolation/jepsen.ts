@@ -3,6 +3,7 @@
  */
 import { type Initial, MalformedHistory, type Operation, type Transaction } from 'isolation-ts'
 import type { PairedOperations } from 'porcupine-ts'
+import { hasFields } from '../../harness/core/json.ts'
 import { type Located, locateAll, ONLY_KEY, transactionName } from './jepsen-keys.ts'
 import type { RecordedFile } from './recorded-orders.ts'
 import { operationsOf, withoutAnswers } from './statements.ts'
@@ -104,12 +105,12 @@ function negativeBalances(operations: readonly Located[], accounts: Accounts): r
 }
 
 function accountsOf(operations: readonly Located[]): Accounts {
-  const ofBanks = operations.filter(({ f, answered }) => f === 'transfer' || (f === 'read' && isMap(answered)))
+  const ofBanks = operations.filter(({ f, answered }) => f === 'transfer' || (f === 'read' && hasFields(answered)))
   const accounts = new Map(ofBanks.map(({ key }) => [key, new Set<string>()]))
   for (const operation of accounts.size === 0 ? [] : operations) {
     const { f, key, asked } = operation
     const named =
-      f === 'transfer' && isMap(asked)
+      f === 'transfer' && hasFields(asked)
         ? [account(key, asked['from']), account(key, asked['to'])]
         : balancesOf(operation).keys()
     for (const each of named) accounts.get(key)?.add(each)
@@ -144,15 +145,11 @@ function translate(name: string, located: Located, hasSets: boolean, accounts: A
   const written = asked ?? answered ?? null
   if (f === 'add') return [[hasSets ? 'add' : 'inc', key, written] as Operation]
   if (f !== 'transfer') return [[f === 'write' ? 'w' : f, key, written] as Operation]
-  const { from, to, amount } = isMap(asked) ? asked : {}
+  const { from, to, amount } = hasFields(asked) ? asked : {}
   if (from === undefined || to === undefined || typeof amount !== 'number')
     throw new MalformedHistory(`${name}: a transfer needs from, to and amount`)
   return [
     ['inc', account(key, from), -amount],
     ['inc', account(key, to), amount],
   ]
-}
-
-function isMap(value: unknown): value is { readonly [name: string]: unknown } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

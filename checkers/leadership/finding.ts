@@ -2,7 +2,7 @@
 
 import { FAMILIES_WITH_STEP } from '../../harness/core/faults/built-in.generated.ts'
 import { type OwnFamilies, promisedName, takesStep } from '../../harness/core/faults/conduct.ts'
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { type History, nemesisOps } from '../../harness/core/history/history.ts'
 import { isFaultOp } from '../../harness/core/history/op.ts'
 import type { OkAnswer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
@@ -30,17 +30,11 @@ export function firstClockFault(
     takesStep(family, own, 'clock set', 'clock jump') ||
     (usesWallClock && takesStep(family, own, 'wall-clock set')) ||
     moreFamilies.some((each) => each === family || each === promisedName(family, own))
-  for (let index = 0; index < history.length; index++)
-    if (history.columns.process[index] === NEMESIS && skews(history.op(index).f)) return index
-  return history.length
+  return nemesisOps(history).find((op) => skews(op.f))?.index ?? history.length
 }
 
 /** Returns the fault types found in the history, since a plan may inject types that the run's options omit. `cut` counts as `partition`. */
 export function familiesIn(history: History): ReadonlySet<string> {
-  const families = new Set<string>()
-  for (let index = 0; index < history.length; index++) {
-    const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
-    if (op !== undefined && isFaultOp(op)) families.add(op.f === 'cut' ? 'partition' : op.f)
-  }
-  return families
+  const faults = nemesisOps(history).filter(isFaultOp)
+  return new Set(faults.map(({ f }) => (f === 'cut' ? 'partition' : f)))
 }

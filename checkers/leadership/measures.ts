@@ -6,7 +6,7 @@
 import type { Claim, Commit } from '../../harness/core/election.ts'
 import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
 import type { OwnFamilies } from '../../harness/core/faults/conduct.ts'
-import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { type History, nemesisOps } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import type { Period } from '../../harness/core/outages/outage.ts'
 import { claimsAfterStops, type OkAnswer, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
@@ -47,9 +47,7 @@ function scheduleOf(history: History) {
   const endNs = history.columns.time[history.length - 1] ?? 0
   const faults = new Map<number, Period>()
   let mainEndNs = endNs
-  for (let index = 0; index < history.length; index++) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
+  for (const op of nemesisOps(history)) {
     if (isPhaseOp(op) && op.value.phase !== 'main') mainEndNs = Math.min(mainEndNs, op.time)
     if (!isFaultOp(op)) continue
     const { fault, phase, detail } = op.value

@@ -8,8 +8,10 @@
  * Jepsen renumbers offsets densely, since transactions leave holes. Here a poll reports the range of offsets that it
  * covers, so it can miss only a record that is known to be in that range.
  */
+
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
-import { firstAtLeast, type LogTable, type OffsetClaim } from './log-table.ts'
+import type { LogTable, OffsetClaim } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 
 export function unsentReads({ log: { sends, polls, records }, values }: LogTable): readonly Oddity[] {
@@ -45,8 +47,8 @@ export function missedRecords(table: LogTable, suspects: Iterable<number>): read
   const found = new Map<number, Oddity>()
   for (const poll of suspects) {
     const seen = offsetsOf(table, poll)
-    const end = firstAtLeast(offsets, log.polls.next.get(poll))
-    for (let rank = firstAtLeast(offsets, log.polls.from.get(poll)), i = 0; rank < end; rank++) {
+    const end = lowerBound(offsets, log.polls.next.get(poll))
+    for (let rank = lowerBound(offsets, log.polls.from.get(poll)), i = 0; rank < end; rank++) {
       const offset = offsets[rank] as number
       while (i < seen.length && (seen[i] as number) < offset) i++
       if (seen[i] === offset) continue

@@ -3,8 +3,9 @@
  * - `precommitted-read`: a transaction polled its own record.
  * - `circular-information-flow`: transactions polled each other's records (G1c without write-write edges).
  */
+
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { FAIL, NO, NumberList, unset } from './log-columns.ts'
-import { firstAtLeast } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 import type { OperationTable, ValuedLog } from './step-log.ts'
 
@@ -146,7 +147,7 @@ export class Flows {
 function recordPassed(logs: readonly ValuedLog[], writer: number, reader: number): Named {
   const recordIn = ({ log, values }: ValuedLog) => {
     const readers = log.polls.by.view()
-    const [first, end] = [reader, reader + 1].map((each) => log.firstRecord(firstAtLeast(readers, each)))
+    const [first, end] = [reader, reader + 1].map((each) => log.firstRecord(lowerBound(readers, each)))
     return values.ofRecord.subarray(first, end).find((id) => values.senders(id)[0] === writer)
   }
   const found = logs.find((each) => recordIn(each) !== undefined) as ValuedLog

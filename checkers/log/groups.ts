@@ -5,8 +5,10 @@
  * - `processed-twice`: two committed transactions processed the same record.
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
+
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
-import { firstAtLeast, firstAtLeastNear } from './log-table.ts'
+import { firstAtLeastNear } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 import { type OperationTable, ORDERLY, OWNER, type SteppedLog, SUBSCRIBED, type ValuedLog } from './step-log.ts'
 
@@ -105,7 +107,7 @@ export function ignoredOffsets(log: SteppedLog, offsets: Float64Array, operation
     if (last === NO) continue
     const mayCount = (other: number) =>
       other !== by && other < operations.completion.get(by) && operations.placedBy(other) > commits.by.get(last)
-    let commit = leadingTo[firstAtLeast(offsets, offset)] as number
+    let commit = leadingTo[lowerBound(offsets, offset)] as number
     while (commit !== NO && !mayCount(commits.by.get(commit))) commit = previous[commit] as number
     if (commit !== NO || operations.blindCommits.some(mayCount)) continue
     const description =
@@ -166,7 +168,7 @@ function setBacksIn(log: SteppedLog, operations: OperationTable) {
   return (offset: number, first: number, second: number): boolean => {
     const until = Math.max(operations.completion.get(first), operations.completion.get(second))
     const isBetween = (each: number) => each < until && operations.placedBy(each) > first
-    for (let i = firstAtLeast(beginnings, until) - 1; i >= 0; i--) {
+    for (let i = lowerBound(beginnings, until) - 1; i >= 0; i--) {
       const commit = disorderly[i] as number
       if (commits.offset.get(commit) <= offset && isBetween(commits.by.get(commit))) return true
     }

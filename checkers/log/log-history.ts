@@ -3,7 +3,7 @@
  * harness/workloads/log-schema.ts defines, and are validated again here, since a stored history may come from anywhere.
  */
 import { type History, NO_NAME, valueAt } from '../../harness/core/history/history.ts'
-import type { Json } from '../../harness/core/json.ts'
+import { isNatural, type Json } from '../../harness/core/json.ts'
 
 export const SEND = 'send'
 export const POLL = 'poll'
@@ -117,10 +117,6 @@ function seenIn(value: Json | undefined): Pick<Poll, 'from' | 'next' | 'records'
 
 function isSeek(value: Json | undefined): value is Poll['asked'] {
   return value === 'next' || value === 'beginning' || value === 'after-crash'
-}
-
-export function isNatural(value: unknown): value is number {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
 }
 
 function problem(index: number, f: string, value: Json | undefined): LogHistories {

@@ -3,6 +3,8 @@
  * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
  * The cost is O(n log n) for n sends and records polled.
  */
+
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { type LogColumns, NO, NumberList, unset } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'
 
@@ -95,18 +97,7 @@ export function firstAtLeastNear(ascending: Float64Array, least: number, near: n
   const end = Math.min(near + NEAR, ascending.length)
   if (near === 0 || (ascending[near - 1] as number) < least)
     for (let at = near; at < end; at++) if ((ascending[at] as number) >= least) return at
-  return firstAtLeast(ascending, least)
+  return lowerBound(ascending, least)
 }
 
 const NEAR = 16
-
-/** Returns the index of the first number that is at least `least`, or the length if there is none. */
-export function firstAtLeast(ascending: ArrayLike<number>, least: number): number {
-  let low = 0
-  for (let high = ascending.length; low < high; ) {
-    const middle = (low + high) >> 1
-    if ((ascending[middle] as number) < least) low = middle + 1
-    else high = middle
-  }
-  return low
-}

@@ -3,7 +3,7 @@
  * sends and polls on any logs, which take effect atomically. docs/reference/checking-a-history.md gives the rules for recording them.
  */
 import { type History, NO_NAME, valueAt } from '../../harness/core/history/history.ts'
-import { isNatural } from './log-history.ts'
+import { isNatural } from '../../harness/core/json.ts'
 
 /** The op types (`f`) whose value is a list of micro-operations, such as sends and polls. */
 export const STEP_FUNCTIONS: readonly string[] = ['txn', 'send', 'poll', 'commit']

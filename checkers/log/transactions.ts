@@ -6,9 +6,11 @@
  *
  * Kafka does not isolate writes, so records of transactions may interleave in any way (G0 and int-send-skip in Jepsen).
  */
+
+import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { Flows } from './flows.ts'
 import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
-import { firstAtLeast, type LogTable } from './log-table.ts'
+import type { LogTable } from './log-table.ts'
 import type { LogValues } from './log-values.ts'
 import type { Oddity } from './oddity.ts'
 import type { OperationTable, SteppedLog } from './step-log.ts'
@@ -70,7 +72,7 @@ function coverOf(polls: SteppedLog['polls']): (first: number, last: number) => b
     if (i === 0 || (froms[i] as number) > (nexts[i - 1] as number)) beginnings.push(froms[i] as number)
     if (i === froms.length - 1 || (nexts[i] as number) < (froms[i + 1] as number)) ends.push(nexts[i] as number)
   }
-  return (first, last) => last < (ends[firstAtLeast(beginnings, first + 1) - 1] ?? 0)
+  return (first, last) => last < (ends[lowerBound(beginnings, first + 1) - 1] ?? 0)
 }
 
 function passed(log: SteppedLog, send: number, flows: Flows, proof: Proof): readonly Oddity[] {

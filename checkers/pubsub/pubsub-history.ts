@@ -4,7 +4,7 @@
  * history may come from anywhere.
  */
 import type { History } from '../../harness/core/history/history.ts'
-import type { Json } from '../../harness/core/json.ts'
+import { fieldsIn, type Json } from '../../harness/core/json.ts'
 import { type QueueHistory, queueHistories } from '../total-queue/queue-history.ts'
 import { fits } from './topic-pattern.ts'
 
@@ -69,7 +69,7 @@ export function pubsubHistory(history: History): PubsubHistory | string {
     if (f !== 'emit' && f !== 'subscribe') continue
     const key = columns.keys[columns.key[invocation] as number]
     const value = columns.value[invocation] as Json
-    const { event, route, exchange, pattern } = fieldsOf(value)
+    const { event, route, exchange, pattern } = fieldsIn(value)
     const node = columns.node[invocation] as number
     const problem = `op ${invocation}: ${f} of ${JSON.stringify(value)?.slice(0, 80)}`
     if (f === 'emit') {
@@ -138,9 +138,4 @@ function bindingOf(
 function made(binding: Growing, node: number, completion: number): void {
   binding.since = Math.min(binding.since ?? completion, completion)
   binding.sinceByNode.set(node, Math.min(binding.sinceByNode.get(node) ?? completion, completion))
-}
-
-function fieldsOf(value: Json): { readonly [name: string]: Json | undefined } {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
-  return isObject ? (value as { readonly [name: string]: Json }) : {}
 }

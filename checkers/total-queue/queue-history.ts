@@ -8,7 +8,7 @@ import type { Checker } from '../../harness/contracts/checker.ts'
 import { type History, NO_NAME, type Operation, valueAt } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
-import type { Json } from '../../harness/core/json.ts'
+import { isNatural, type Json } from '../../harness/core/json.ts'
 import { clientOf, type Windows } from '../../harness/core/windows.ts'
 
 /** One attempt to publish a message. `invocation` is the index of its invoke op. */
@@ -103,7 +103,7 @@ export function queueHistories(history: History, windows?: Windows): QueueHistor
     const code = completion === undefined ? undefined : columns.error.get(completion)?.code
     if (f === 'publish' || f === 'enqueue') {
       const message = valueAt(columns.value, invocation)
-      if (!isCount(message)) return problem(invocation, f, message)
+      if (!isNatural(message)) return problem(invocation, f, message)
       const publisher = clientOf(columns.process[invocation] as number, windows)
       queue.publishes.push({ message, invocation, publisher, outcome: code === 'UNCONFIRMED' ? 'sent' : outcome })
     } else if (f === 'dequeue') {
@@ -125,7 +125,7 @@ function noteDequeue(
   message: Json | undefined,
 ): void {
   if (outcome === 'info') queue.unknownDequeues += 1
-  if (outcome === 'ok' && isCount(message))
+  if (outcome === 'ok' && isNatural(message))
     queue.deliveries.push({ message, redelivered: false, isDeadLetter: false, invocation, completion })
   queue.reports.push({ invocation, ready: outcome === 'ok' && message === null ? 0 : undefined, held: 0 })
 }
@@ -134,7 +134,7 @@ function receive(queue: Growing, f: string, invocation: number, completion: numb
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
   const { deliveries, deadLetters = [], ready, held } = value as { readonly [name: string]: Json }
   const add = (delivery: Json, isDeadLetter: boolean): boolean => {
-    if (!Array.isArray(delivery) || !isCount(delivery[0])) return false
+    if (!Array.isArray(delivery) || !isNatural(delivery[0])) return false
     queue.deliveries.push({
       message: delivery[0],
       redelivered: delivery[1] === 1,
@@ -151,7 +151,7 @@ function receive(queue: Growing, f: string, invocation: number, completion: numb
 }
 
 function counted(value: Json | undefined): number | undefined {
-  return isCount(value) ? value : undefined
+  return isNatural(value) ? value : undefined
 }
 
 function queueOf({ columns }: History, invocation: number, queues: Map<number, Growing>): Growing {
@@ -162,10 +162,6 @@ function queueOf({ columns }: History, invocation: number, queues: Map<number, G
   const fresh: Growing = { key, publishes: [], deliveries: [], reports: [], unaccounted: [], unknownDequeues: 0 }
   queues.set(id, fresh)
   return fresh
-}
-
-function isCount(value: Json | undefined): value is number {
-  return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
 }
 
 function problem(index: number, f: string, value: Json | undefined): QueueHistories {

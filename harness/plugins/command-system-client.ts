@@ -3,6 +3,7 @@ import { isIP } from 'node:net'
 import { ClientPool } from '../command-client/client-pool.ts'
 import { CommandClient, SEEDS_VARIABLE } from '../command-client/command-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
+import { loadedClient } from '../contracts/loaded-client.ts'
 import { pointedAtStandIn } from '../core/eventbridge.ts'
 import type { AttachedCluster } from '../core/scenario.ts'
 import type { ServerAddress } from '../core/server-address.ts'
@@ -62,14 +63,6 @@ export function servicesClient(
     const [addresses, names] = [[server, ...Object.values(services), ...seeds], Object.keys(services)]
     if (addresses.every(({ host }) => routeTo(host) === undefined)) return open(addresses, names, folder)
     const entrances = Promise.all(addresses.map((address) => routeTo(address.host)?.entrance(address) ?? address))
-    return onceOpened(entrances.then((near) => open(near, names, folder)))
-  }
-}
-
-function onceOpened(opened: Promise<AsyncClient>): AsyncClient {
-  const closable = opened.catch(() => undefined) // The first request reports the failure.
-  return {
-    invoke: async (request, deadlineMs) => (await opened).invoke(request, deadlineMs),
-    close: async () => (await closable)?.close(),
+    return loadedClient(() => entrances.then((near) => open(near, names, folder)))
   }
 }

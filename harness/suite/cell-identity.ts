@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto'
 import { defaultsOfLength } from '../contracts/options.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
 import { only } from '../core/configuration.ts'
+import { hasFields } from '../core/json.ts'
 import type { CellIdentity } from '../core/results/suite-result.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
-import { hasFields } from './cell-options.ts'
 
 /** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
 export function identityOfRun({ scenario, system, workload, trials }: PreparedRun): CellIdentity {

@@ -9,6 +9,7 @@ import { isPlan } from '../contracts/plan.ts'
 import type { System } from '../contracts/system.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { hasFields } from '../core/json.ts'
 import { unknownName } from '../core/nearest.ts'
 import { type NamedRow, ROWS, rowsIn, type TypedOptions } from '../core/option-rows.ts'
 import { CELLS } from '../core/options.ts'
@@ -132,10 +133,6 @@ export function textOf(value: unknown, what: string): string {
 export function fieldsOf(value: unknown, what: string): Fields {
   if (hasFields(value)) return value
   throw new UsageError('BAD_SUITE', `${what} must be a mapping of names to values`)
-}
-
-export function hasFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 export function isSystem(value: unknown): value is System {

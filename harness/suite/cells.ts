@@ -5,6 +5,7 @@
 
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { hasFields } from '../core/json.ts'
 import { ROWS, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
 import { LITERAL } from '../core/recognise-secrets.ts'
@@ -18,7 +19,6 @@ import {
   cellOptions,
   combined,
   fieldsOf,
-  hasFields,
   isPlanValue,
   isSystem,
   textOf,

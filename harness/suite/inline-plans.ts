@@ -1,8 +1,9 @@
 /** Finds the fault plans that are written inline in a suite's file, and records their folder and the line of each step. */
 import { isPlan } from '../contracts/plan.ts'
+import { hasFields } from '../core/json.ts'
 import { familyPaths } from '../scenario/load-faults.ts'
 import { itemOfValue } from '../scenario/nemesis-items.ts'
-import { hasFields, isPlanValue, isSteps, isSystem } from './cell-options.ts'
+import { isPlanValue, isSteps, isSystem } from './cell-options.ts'
 import type { ValuePath } from './cells.ts'
 
 /** The deepest path at which a suite's file can hold a plan is matrix.AXIS.INDEX.nemesis.INDEX. */

@@ -3,8 +3,7 @@
  * each fault, and the marks at which recovery and the final reads begin.
  */
 
-import type { History } from '../../harness/core/history/history.ts'
-import { NEMESIS } from '../../harness/core/history/history.ts'
+import { type History, nemesisOps } from '../../harness/core/history/history.ts'
 import { isPhaseOp } from '../../harness/core/history/op.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
@@ -43,15 +42,8 @@ export type Frame = {
 
 /** Returns the start of each phase of the run, as marked in the history. */
 export function phasesOf(history: History): readonly Phase[] {
-  const { functions, f, process } = history.columns
-  const wanted = functions.indexOf('phase')
-  const found: Phase[] = []
-  for (let index = 0; index < history.length && wanted !== -1; index++) {
-    if (process[index] !== NEMESIS || f[index] !== wanted) continue
-    const op = history.op(index)
-    if (isPhaseOp(op)) found.push({ name: op.value.phase, atNs: op.time })
-  }
-  return found.slice(0, 8)
+  const marks = [...nemesisOps(history).filter(isPhaseOp).take(8)]
+  return marks.map((op) => ({ name: op.value.phase, atNs: op.time }))
 }
 
 /** Returns the kinds of fault that acted, in order of first appearance. Each kind gets a row in the charts. */

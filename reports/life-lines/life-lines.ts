@@ -6,12 +6,12 @@
 import type { History } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
 import { partWith } from '../../harness/core/history/parts.ts'
+import { fieldsIn } from '../../harness/core/json.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf } from '../operation-view.ts'
 import { type LifeLines, MOST_LINES } from './life-line.ts'
 import { messageLine } from './messages.ts'
-import { fieldsOf } from './operation.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
 import { type LogTimeline, logTimeline, recordLine } from './records.ts'
 
@@ -64,7 +64,7 @@ function first<T>(numbers: readonly number[], line: (number: number) => T | unde
  * nobody had sent them.
  */
 function messagesOf(ops: readonly ClientOp[], { sent, deliveries }: QueueEvents, witness: ReadonlySet<number>) {
-  const own = ops.flatMap(({ f, value }) => (f === 'publish' ? value : f === 'emit' ? fieldsOf(value)['event'] : []))
+  const own = ops.flatMap(({ f, value }) => (f === 'publish' ? value : f === 'emit' ? fieldsIn(value)['event'] : []))
   const numbers = own.filter((message) => typeof message === 'number')
   if (numbers.length > 0) return [...new Set(numbers)]
   const unsent = [...deliveries].filter(

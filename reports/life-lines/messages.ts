@@ -3,10 +3,10 @@
  * deliveries and their acknowledgements. For a lost message it also shows where the neighbouring messages went, and
  * that the queue ended empty.
  */
-import type { Json } from '../../harness/core/json.ts'
+import { fieldsIn, type Json } from '../../harness/core/json.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
 import { neighbourSteps } from './neighbours.ts'
-import { fieldsOf, type LifeOperation, named, outcomeText, whoOf } from './operation.ts'
+import { type LifeOperation, named, outcomeText, whoOf } from './operation.ts'
 import { type DeliveryEvent, endText, nounOf, type QueueEvents } from './queue-events.ts'
 
 /** The context of an anomaly: its queue, and the invocation indexes of its witness. */
@@ -55,7 +55,7 @@ function moment(
 }
 
 function sentStep(send: LifeOperation, isOut: boolean): LifeStep {
-  const { exchange, route } = fieldsOf(send.asked)
+  const { exchange, route } = fieldsIn(send.asked)
   const where = send.f === 'emit' ? ` to ${text(exchange)} ${text(route)}` : ''
   const description = `${send.f === 'emit' ? 'emitted' : 'published'} by ${whoOf(send)}${where}, ${outcomeText(send, 'confirmed')}`
   const tone = send.outcome === 'ok' ? 'good' : send.outcome === 'fail' && !isOut ? 'plain' : 'doubtful'
@@ -74,10 +74,10 @@ function bindingSteps(
   key: string | undefined,
 ): readonly LifeStep[] {
   if (send?.f !== 'emit') return []
-  const { exchange } = fieldsOf(send.asked)
+  const { exchange } = fieldsIn(send.asked)
   const seen = new Set<string>()
   return bound.flatMap((operation) => {
-    const { exchange: other, pattern } = fieldsOf(operation.asked)
+    const { exchange: other, pattern } = fieldsIn(operation.asked)
     const name = text(pattern)
     if (operation.key !== key || other !== exchange || seen.has(name)) return []
     seen.add(name)
@@ -116,7 +116,7 @@ function deliverySteps(
 function emptySteps({ consumers }: QueueEvents, key: string | undefined): readonly LifeStep[] {
   const last = consumers.findLast(({ f, key: other }) => f === 'drain' && other === key)
   if (last === undefined) return []
-  const { ready, held } = fieldsOf(last.value)
+  const { ready, held } = fieldsIn(last.value)
   const isEmpty = ready === 0 && held === 0
   const remaining = `${count(ready)} ready, ${count(held)} held by consumers`
   const description = `never delivered: ${whoOf(last)} drained the queue, and ${isEmpty ? `it is empty (${remaining})` : `it says: ${remaining}`}`

@@ -71,13 +71,6 @@ export function named(name: string): string {
   return clipped(visibleLine(name), NAME_LENGTH)
 }
 
-/** Returns the value itself if it is a JSON object, and an empty object otherwise. */
-export function fieldsOf(value: Json): { readonly [name: string]: Json | undefined } {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as { readonly [name: string]: Json })
-    : {}
-}
-
 export function listIn(value: Json | undefined): readonly Json[] {
   return Array.isArray(value) ? (value as readonly Json[]) : []
 }

@@ -4,7 +4,8 @@
  * pubsub/schema.ts).
  */
 import type { History } from '../../harness/core/history/history.ts'
-import { fieldsOf, type LifeOperation, listIn, operationsNamed } from './operation.ts'
+import { fieldsIn } from '../../harness/core/json.ts'
+import { type LifeOperation, listIn, operationsNamed } from './operation.ts'
 
 /** The delivery of one message to one consumer. */
 export type DeliveryEvent = {
@@ -35,7 +36,7 @@ export function queueEvents(history: History): QueueEvents {
   const bound: LifeOperation[] = []
   const consumers: LifeOperation[] = []
   for (const operation of operationsNamed(history, QUEUE_FUNCTIONS)) {
-    const message = operation.f === 'emit' ? fieldsOf(operation.asked)['event'] : operation.asked
+    const message = operation.f === 'emit' ? fieldsIn(operation.asked)['event'] : operation.asked
     if ((operation.f === 'publish' || operation.f === 'emit') && typeof message === 'number')
       sent.set(message, operation)
     if (operation.outcome !== 'ok') continue
@@ -56,7 +57,7 @@ export function queueEvents(history: History): QueueEvents {
  * acknowledged].
  */
 function deliveriesTo(by: LifeOperation, sent: QueueEvents['sent']): readonly DeliveryEvent[] {
-  return listIn(fieldsOf(by.value)['deliveries']).flatMap((delivery, i) => {
+  return listIn(fieldsIn(by.value)['deliveries']).flatMap((delivery, i) => {
     const [message, redelivered, ms, acknowledged] = listIn(delivery)
     if (typeof message !== 'number') return []
     // The milliseconds are rounded, so the time is clamped: no message arrives before it was sent or after its consumer
@@ -70,7 +71,7 @@ function deliveriesTo(by: LifeOperation, sent: QueueEvents['sent']): readonly De
 
 /** Describes how a consumer ended: it crashed, lost its channel, or stopped normally. */
 export function endText({ value }: LifeOperation): string {
-  const { ended } = fieldsOf(value)
+  const { ended } = fieldsIn(value)
   if (ended === 'crashed') return 'crashed'
   return ended === 'lost' || ended === 'cancelled' ? 'lost its channel' : 'stopped'
 }

@@ -4,10 +4,10 @@
  * the log workload's values (harness/workloads/log-schema.ts).
  */
 import type { History } from '../../harness/core/history/history.ts'
-import type { Json } from '../../harness/core/json.ts'
+import { fieldsIn, type Json } from '../../harness/core/json.ts'
 import { counted, seconds } from '../format.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
-import { fieldsOf, type LifeOperation, listIn, named, operationsNamed, outcomeText, whoOf } from './operation.ts'
+import { type LifeOperation, listIn, named, operationsNamed, outcomeText, whoOf } from './operation.ts'
 
 export type PollEvent = {
   readonly by: LifeOperation
@@ -32,7 +32,7 @@ export function logTimeline(history: History, key: string | undefined): LogTimel
   for (const operation of operationsNamed(history, ['send', 'poll'])) {
     if (operation.key !== key) continue
     if (operation.f === 'send' && typeof operation.asked === 'number') sent.set(operation.asked, operation)
-    const { from, next, records } = fieldsOf(operation.value)
+    const { from, next, records } = fieldsIn(operation.value)
     if (operation.f !== 'poll' || operation.outcome !== 'ok' || typeof from !== 'number' || typeof next !== 'number')
       continue
     polls.push({ by: operation, from, next, at: new Map(listIn(records).filter(isRecord)) })

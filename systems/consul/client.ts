@@ -3,7 +3,8 @@ import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { coded, type HttpCall, httpConnection } from '../coordination/http.ts'
+import { CodedError } from '../coded-error.ts'
+import { type HttpCall, httpConnection } from '../coordination/http.ts'
 import { CLIENT_PORT } from './container.ts'
 import { type ConsulReads, get, transact } from './kv.ts'
 import { openLock } from './lock.ts'
@@ -52,7 +53,7 @@ async function perform({ f, value }: ClientRequest, key: Key, reads: ConsulReads
       return [(await key.put([...((elements ?? []) as Json[]), value], revision)) ?? rolledBack(), value]
     }
     default:
-      throw coded('UNKNOWN_FUNCTION', `Consul's client has no function '${f}'`)
+      throw new CodedError('UNKNOWN_FUNCTION', `Consul's client has no function '${f}'`)
   }
 }
 
@@ -71,7 +72,10 @@ async function compareAndSet(key: Key, [from, to]: readonly [Json, Json]): Promi
 }
 
 function rolledBack(): never {
-  throw coded('ROLLED_BACK', 'Consul rolled the transaction back, as it does if another client changed the key first')
+  throw new CodedError(
+    'ROLLED_BACK',
+    'Consul rolled the transaction back, as it does if another client changed the key first',
+  )
 }
 
 /** Gives one operation access to its key, and tracks whether the operation may have changed it. */

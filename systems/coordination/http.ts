@@ -2,6 +2,7 @@
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import { CodedError } from '../coded-error.ts'
 
 type Request = {
   readonly method?: 'PUT' | 'POST'
@@ -37,9 +38,9 @@ export function httpConnection(node: NodeAddress, usualPort: number): HttpConnec
           const [status, reply] = [response.statusCode ?? 0, await text(response)]
           if (status === 200) return JSON.parse(reply)
           if (isRefusal?.(status, reply) === true) return undefined
-          throw coded(`HTTP_${status}`, reply.trim().slice(0, 300))
+          throw new CodedError(`HTTP_${status}`, reply.trim().slice(0, 300))
         } catch (error) {
-          throw signal.aborted ? coded('NO_ANSWER', `no answer within ${deadlineMs} ms`) : error
+          throw signal.aborted ? new CodedError('NO_ANSWER', `no answer within ${deadlineMs} ms`) : error
         }
       }
     },
@@ -54,8 +55,4 @@ export function askOnce<Answer>(
   question: (call: HttpCall) => Promise<Answer>,
 ): Promise<Answer> {
   return question(connection.within(deadlineMs)).finally(connection.close)
-}
-
-export function coded(code: string, message: string): Error {
-  return Object.assign(new Error(message), { code })
 }

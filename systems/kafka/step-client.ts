@@ -14,6 +14,7 @@ import type { AsyncClient, ClientRequest, Completion } from '../../harness/contr
 import { invariant } from '../../harness/core/errors.ts'
 import type { OpError } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { CodedError } from '../coded-error.ts'
 import { errorOf } from './error-codes.ts'
 import { TurnGate } from './gate.ts'
 import type { ClientMaker, Consumer, Offsets, Producer, TransactionOptions } from './library.ts'
@@ -65,14 +66,7 @@ class Turn {
 const STEP_FUNCTIONS = ['txn', 'send', 'poll', 'commit']
 
 /** The error with which the client itself ends an operation, for example at its deadline. */
-class Stop extends Error {
-  readonly code: string
-
-  constructor(code: string, message: string) {
-    super(message)
-    this.code = code
-  }
-}
+class Stop extends CodedError {}
 
 export class StepClient implements AsyncClient {
   readonly #library: ClientMaker

@@ -1,4 +1,5 @@
 /** Defines what the SQL systems need from a client library: a single connection without pooling or retries. */
+import { CodedError } from '../coded-error.ts'
 
 /** The rows of a result. Every query that returns data names its column `val`. */
 export type Rows = readonly { readonly val: string | null }[]
@@ -16,11 +17,4 @@ export type SqlConnection = {
 export type Connect = () => SqlConnection
 
 /** The server answered with an error. `code` is its SQLSTATE. */
-export class ServerError extends Error {
-  readonly code: string
-
-  constructor(code: string, message: string) {
-    super(message)
-    this.code = code
-  }
-}
+export class ServerError extends CodedError {}

@@ -3,17 +3,11 @@
  * are unsuitable: node-zookeeper-client has no `sync`, and zookeeper is a native add-on.
  */
 import { connect, type Socket } from 'node:net'
+import { CodedError } from '../coded-error.ts'
 import { type Field, packet, Reader } from './jute.ts'
 
 /** An error whose `code` is either a server error, named as in KeeperException.Code, or a failure of the connection. */
-export class ZooKeeperError extends Error {
-  readonly code: string
-
-  constructor(code: string, message: string) {
-    super(message)
-    this.code = code
-  }
-}
+export class ZooKeeperError extends CodedError {}
 
 const CODES = new Map([
   [-4, 'CONNECTIONLOSS'],

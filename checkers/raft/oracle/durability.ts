@@ -6,6 +6,7 @@
 
 import type { History } from '../../../harness/core/history/history.ts'
 import type { ClientOp } from '../../../harness/core/history/op.ts'
+import { fieldsIn } from '../../../harness/core/json.ts'
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, LoggedWrite } from '../../../harness/core/raft/log.ts'
 import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
@@ -132,17 +133,12 @@ export function writersOf(history: History, logged: Logged): ReadonlyMap<string,
       invocation: op,
       write,
       outcome,
-      applied: completion === undefined || wasApplied(history.op(completion).value),
+      applied: completion === undefined || fieldsIn(history.op(completion).value)['applied'] !== false,
     }
     const content = contentOf(write)
     writers.set(content, [...(writers.get(content) ?? []), writer])
   }
   return writers
-}
-
-/** Returns false for the result of a refused compare-and-set, which wrote nothing even though it has a log entry. */
-function wasApplied(value: unknown): boolean {
-  return !(typeof value === 'object' && value !== null && 'applied' in value && value.applied === false)
 }
 
 export function limited(anomalies: readonly KnownAnomaly[]): readonly KnownAnomaly[] {

@@ -1,7 +1,7 @@
 /** Follows the writes of a run, to tell whether some nodes can commit. */
 
 import { isClientOp, type Op } from '../../core/history/op.ts'
-import type { Json } from '../../core/json.ts'
+import { fieldsIn, type Json } from '../../core/json.ts'
 import { outageKindOf } from '../../core/outages/requests.ts'
 import { isPlainRead, SEEDED, type Steering } from '../../core/outages/steering.ts'
 
@@ -37,7 +37,5 @@ export class WriteWatch {
 
 /** Detects a compare-and-set that did not match. A system may answer it without a log entry, so it does not prove a commit. */
 function isRefusal(value: Json): boolean {
-  return (
-    value === false || (typeof value === 'object' && value !== null && 'applied' in value && value['applied'] === false)
-  )
+  return value === false || fieldsIn(value)['applied'] === false
 }

@@ -116,3 +116,9 @@ export function operationAt({ type, pair }: HistoryColumns, invocation: number):
   if (completion === NO_PAIR) return { invocation, completion: undefined, outcome: 'info' }
   return { invocation, completion, outcome: OP_TYPES[type[completion] as number] as Operation['outcome'] }
 }
+
+/** Yields the ops of faults and phases, without building those of the clients. */
+export function* nemesisOps(history: History): Generator<Op> {
+  const { process } = history.columns
+  for (let index = 0; index < history.length; index++) if (process[index] === NEMESIS) yield history.op(index)
+}

@@ -3,6 +3,7 @@
 import { isRegExp } from '../built-ins.ts'
 import { messageOf } from '../errors.ts'
 import { CALL_MOMENTS, FILE_CALLS } from '../faults/disk-faults.ts'
+import { escaped } from '../hide-secrets.ts'
 import { MESSAGE_TYPES, type MessagePattern } from '../raft/message.ts'
 import { FILE_KEYS, MESSAGE_BOUNDS, MESSAGE_FLAGS, OPERATION_TYPES, TRIGGER_KEYS, TRIGGER_WORDS } from './grammar.ts'
 import { readNodes } from './read-nodes.ts'
@@ -90,10 +91,6 @@ function readLog(written: Written): { readonly pattern: string; readonly flags?:
     )
   }
   return { pattern, ...(flags && { flags }) }
-}
-
-function escaped(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 }
 
 function readOperation(written: Written, trigger: Written): Trigger {

@@ -3,7 +3,7 @@
  * clock keeps its jumps and its accumulated drift after the fault ends. A wall clock is reset when its fault is healed.
  */
 import { promisedName, type StepKind, takesStep } from '../../../harness/core/faults/conduct.ts'
-import type { Json } from '../../../harness/core/json.ts'
+import { fieldsIn, type Json } from '../../../harness/core/json.ts'
 import { parametersOf } from '../../../harness/core/plan/parameters.ts'
 import type { FaultSummary, RunRecord } from '../../../harness/core/results/record.ts'
 import { knownFamily } from '../../../nemesis/index.ts'
@@ -76,16 +76,12 @@ type Measured = { readonly node: string; readonly values: readonly Json[]; reado
 /** Extracts each node's clock readings from a fault's record. Containers list monotonic readings under `ratePpm` or `jumpedUs`. */
 function measurements(detail: Json): readonly Measured[] {
   const byKey = (json: Json | undefined): readonly Measured[] =>
-    Object.entries(fieldsOf(json)).map(([node, read]) => ({ node, values: Array.isArray(read) ? read : [read] }))
+    Object.entries(fieldsIn(json)).map(([node, read]) => ({ node, values: Array.isArray(read) ? read : [read] }))
   return (Array.isArray(detail) ? detail : []).flatMap((answer: Json) => {
-    const { ratePpm, jumpedUs, ...nodes } = fieldsOf(answer)
+    const { ratePpm, jumpedUs, ...nodes } = fieldsIn(answer)
     const rates = byKey(ratePpm).map((each): Measured => ({ ...each, field: 'ratePpm' }))
     return [...rates, ...byKey(jumpedUs).map((each): Measured => ({ ...each, field: 'offsetUs' })), ...byKey(nodes)]
   })
-}
-
-function fieldsOf(json: Json | undefined): { readonly [name: string]: Json } {
-  return typeof json === 'object' && json !== null && !Array.isArray(json) ? (json as { [name: string]: Json }) : {}
 }
 
 /** A clock reading includes the skews of `earlier` faults, so this subtracts them. It skips strobes, since they may have been on or off. */
@@ -110,7 +106,7 @@ function wallStretches(
  * second later. A drift of 1 ms per second is 1,000 ppm.
  */
 function wallReading(json: Json): Pick<Stretch, 'offsetUs' | 'ratePpm'> | undefined {
-  const { offsetMs, inASecondMs = offsetMs, ratePpm } = fieldsOf(json)
+  const { offsetMs, inASecondMs = offsetMs, ratePpm } = fieldsIn(json)
   if (typeof offsetMs !== 'number' || typeof inASecondMs !== 'number') return undefined
   const gained = (inASecondMs - offsetMs) * 1000
   return { offsetUs: offsetMs * 1000, ratePpm: typeof ratePpm === 'number' ? ratePpm : gained }

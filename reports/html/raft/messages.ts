@@ -6,7 +6,7 @@
 
 import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { InsideNode, InsideSpan } from '../../../harness/core/results/inside-record.ts'
-import { count, counted } from '../../format.ts'
+import { count, counted, seconds } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
 import { card, note, scrollable } from '../blocks.ts'
@@ -81,13 +81,9 @@ export function messageSection({ nodes, messages, events, leftOut }: MessageDiag
 
 /** Labels a row with its time, unless the previous row shows the same time. */
 function timeLabel(row: DiagramRow, before: DiagramRow | undefined, y: number): Content {
-  const text = timeText(row.timeNs)
-  if (before !== undefined && timeText(before.timeNs) === text) return undefined
+  const text = seconds(row.timeNs, 4)
+  if (before !== undefined && seconds(before.timeNs, 4) === text) return undefined
   return html`<text x="0" y="${y + 4}" class="faint">${text}</text>`
-}
-
-function timeText(timeNs: number): string {
-  return `${(timeNs / 1e9).toFixed(4)} s`
 }
 
 function lane(
@@ -161,7 +157,7 @@ function arrow(placed: PlacedMessage, place: Place): Content {
     lost !== undefined
       ? path('message lost', `M${px(end.x - 4)} ${px(end.y - 4)}l8 8m0 -8l-8 8`)
       : html`<path class="head ${tone}" transform="${transform}" d="M0 0l-8 -4v8z"/>`
-  const when = `sent at ${timeText(sentNs)}${arrivedNs === undefined ? '' : `, arrived at ${timeText(arrivedNs)}`}`
+  const when = `sent at ${seconds(sentNs, 4)}${arrivedNs === undefined ? '' : `, arrived at ${seconds(arrivedNs, 4)}`}`
   const tooltip = `${clipped(message.from, 40)} to ${clipped(message.to, 40)}: ${label}, ${when}`
   const shaft = path(`message ${tone}`, `M${px(start.x)} ${px(start.y)}L${px(end.x)} ${px(end.y)}`)
   return html`<g${attribute('id', id)}><title>${tooltip}</title>${shaft}${head}</g>`
