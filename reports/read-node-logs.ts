@@ -10,6 +10,7 @@ import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import { instancesOf } from '../harness/core/service.ts'
+import { unlessThrown } from '../harness/core/unless-thrown.ts'
 import {
   type LogWindow,
   linesAround,
@@ -118,13 +119,9 @@ function merged(logs: readonly RunLog[]): RunLog {
 }
 
 function nodesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder)
-      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
-      .slice(0, MOST_NODES)
-  } catch {
-    return []
-  }
+  return unlessThrown(() => readdirSync(folder), [])
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+    .slice(0, MOST_NODES)
 }
 
 /** Reads at most `bytes` of a node's log around the lines that were written at `atNs`. Infinity means the log's end. */

@@ -5,6 +5,7 @@
 import { ILLEGAL } from 'porcupine-ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
+import { unlessThrown } from '../../harness/core/unless-thrown.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import type { HistoryModel, KeyOperation } from './history-model.ts'
 import { checkKeys } from './linearizability.ts'
@@ -47,16 +48,8 @@ export function ordersOf(
   const result = results.find(({ checker }) => checker === 'linearizability')
   if (result === undefined || result.verdict === 'unknown') return []
   const parts = partsOf(history, wanted).slice(0, MOST_PARTS)
-  return parts.flatMap((part) => unlessThrown(() => searchAgain(part, result, part === history)))
-}
-
-/** A plugin's model may throw, which must not prevent the report from being written. */
-function unlessThrown<Item>(find: () => readonly Item[]): readonly Item[] {
-  try {
-    return find()
-  } catch {
-    return []
-  }
+  // A plugin's model may throw, which must not prevent the report from being written.
+  return parts.flatMap((part) => unlessThrown(() => searchAgain(part, result, part === history), []))
 }
 
 function searchAgain(history: History, { stats, anomalies }: CheckResult, isWhole: boolean): readonly KeyOrder[] {
@@ -83,7 +76,7 @@ function searchAgain(history: History, { stats, anomalies }: CheckResult, isWhol
   return outcomes.flatMap(({ keyHistory: { key, operations }, outcome }): readonly KeyOrder[] => {
     if (outcome.type === 'undecided' || !wasDecided(key)) return []
     const ordered = (outcome.type === 'violation' ? outcome.deepest : outcome.order).flatMap((i) => operations[i] ?? [])
-    const states = () => unlessThrown(() => statesAfter(model, ordered))
+    const states = () => unlessThrown(() => statesAfter(model, ordered), [])
     const order = { key, invocations: ordered.map(({ call }) => call), states }
     if (outcome.type === 'linearizable') return [order]
     const failed = operations[outcome.failed] as KeyOperation

@@ -8,7 +8,6 @@
  * Jepsen renumbers offsets densely, since transactions leave holes. Here a poll reports the range of offsets that it
  * covers, so it can miss only a record that is known to be in that range.
  */
-
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'
 import type { LogTable, OffsetClaim } from './log-table.ts'

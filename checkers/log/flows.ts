@@ -3,7 +3,6 @@
  * - `precommitted-read`: a transaction polled its own record.
  * - `circular-information-flow`: transactions polled each other's records (G1c without write-write edges).
  */
-
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { FAIL, NO, NumberList, unset } from './log-columns.ts'
 import type { Oddity } from './oddity.ts'

@@ -5,7 +5,6 @@
  * - `processed-twice`: two committed transactions processed the same record.
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
-
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
 import { firstAtLeastNear } from './log-table.ts'

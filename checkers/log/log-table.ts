@@ -3,7 +3,6 @@
  * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
  * The cost is O(n log n) for n sends and records polled.
  */
-
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { type LogColumns, NO, NumberList, unset } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'

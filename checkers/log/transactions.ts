@@ -6,7 +6,6 @@
  *
  * Kafka does not isolate writes, so records of transactions may interleave in any way (G0 and int-send-skip in Jepsen).
  */
-
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { Flows } from './flows.ts'
 import { FAIL, NO, OK, rowsWhere } from './log-columns.ts'

@@ -3,6 +3,7 @@
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
 import { holdsSecret, LITERAL, passwordInLogin } from './recognise-secrets.ts'
+import { unlessThrown } from './unless-thrown.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
 
@@ -47,19 +48,12 @@ export function noteSecret(name: string, value: string): void {
     if (line.length < LENGTH_MIN || line.includes('{secret:')) continue
     // A log is read byte by byte, as Latin-1, so that bytes which are no text stay as they are.
     const bytes = Array.from(new TextEncoder().encode(line), (byte) => String.fromCharCode(byte)).join('')
-    for (const spelling of [line, bytes, encodeURIComponent(line), decoded(line), JSON.stringify(line).slice(1, -1)]) {
+    const decoded = unlessThrown(() => decodeURIComponent(line), line)
+    for (const spelling of [line, bytes, encodeURIComponent(line), decoded, JSON.stringify(line).slice(1, -1)]) {
       if (spelling.length < LENGTH_MIN) continue
       if (!names.has(spelling)) patterns = undefined
       names.set(spelling, name.replace(/\W/g, '_'))
     }
-  }
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
   }
 }
 

@@ -1,5 +1,6 @@
 /** Decides what the answer of an HTTP store says about the outcome of an operation. */
 import type { ClientRequest, Completion } from '../contracts/client.ts'
+import { unlessThrown } from '../core/unless-thrown.ts'
 
 /** An answer matches if it has one of these statuses, or if its body contains one of these texts. */
 type Signs = readonly (number | string)[]
@@ -63,9 +64,5 @@ function fieldOf(body: string, path: readonly string[] = []): unknown {
 
 /** Most stores hold strings, so they return the number 7 as "7", and nothing as "". */
 function decoded(value: unknown): unknown {
-  try {
-    return typeof value === 'string' ? JSON.parse(value || 'null') : value
-  } catch {
-    return value
-  }
+  return unlessThrown(() => (typeof value === 'string' ? JSON.parse(value || 'null') : value), value)
 }

@@ -2,7 +2,9 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { UsageError } from '../core/errors.ts'
+import { fieldsIn } from '../core/json.ts'
 import { quoted } from '../core/replay-command.ts'
+import { unlessThrown } from '../core/unless-thrown.ts'
 import { CASE_FILE, SCENARIO_FILE, SCRIPT_FILE, storedKind } from '../run/store/store.ts'
 
 export const KIND_NAMES = {
@@ -41,10 +43,8 @@ function refusalOf(path: string): readonly [what: string, hint: string] | undefi
 }
 
 function suiteFileOf(folder: string): string | undefined {
-  try {
-    const { file, cells } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
-    return typeof file === 'string' && Array.isArray(cells) ? file : undefined
-  } catch {
-    return undefined
-  }
+  const { file, cells } = fieldsIn(
+    unlessThrown(() => JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')), {}),
+  )
+  return typeof file === 'string' && Array.isArray(cells) ? file : undefined
 }

@@ -8,6 +8,7 @@
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { unlessThrown } from '../../harness/core/unless-thrown.ts'
 import { complete, failed, malformed, nothingWritten, revisionOf, safeInteger } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { type KeyValue, RANGE, TXN } from './messages.ts'
@@ -73,10 +74,6 @@ function versionedList([found]: readonly KeyValue[]): [number, Json] | [] {
 }
 
 function listOf(text: string): Json {
-  try {
-    const items: Json = JSON.parse(text)
-    return Array.isArray(items) ? items : text
-  } catch {
-    return text
-  }
+  const items: Json = unlessThrown(() => JSON.parse(text), text)
+  return Array.isArray(items) ? items : text
 }

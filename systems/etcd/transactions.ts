@@ -6,6 +6,7 @@
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { unlessThrown } from '../../harness/core/unless-thrown.ts'
 import { isWrite, type Value } from '../statement-values.ts'
 import { failed, malformed, nothingWritten, revisionOf } from './answers.ts'
 import type { Connection } from './connection.ts'
@@ -84,9 +85,5 @@ function completionOf(request: ClientRequest, { results }: TxnLayout, response: 
  */
 function valueIn({ kvs: [found] }: RangeResponse): Json {
   const text = found?.value.toString() ?? 'null'
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
+  return unlessThrown(() => JSON.parse(text), text)
 }

@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib'
 import { type ErrorData, errorOf } from '../../campaign/pool-message.ts'
 import { sleep, until } from '../../contracts/until.ts'
 import { entryPoint } from '../../core/entry-points.ts'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 import { storeError } from '../../run/store/store-error.ts'
 import { packageRoot } from '../../runtime/host/package-root.ts'
 import type { JournalEntry, SuiteOutline } from '../../suite/journal.ts'
@@ -86,7 +87,8 @@ export async function runInPod(pod: Pod, order: PodOrder, session: PodSession): 
     )
   try {
     for await (const line of lines) {
-      const news = parsed(line)
+      // A broken connection may end in the middle of a line.
+      const news = unlessThrown((): PodNews => JSON.parse(line), undefined)
       if (news === undefined || signal.aborted) break
       if ('finished' in news) return
       if ('error' in news) throw inPod(news.error)
@@ -135,15 +137,6 @@ function connect(
   return {
     lines: createInterface({ input: child.stdout, signal }),
     answer: (value: object) => child.stdin.write(`${JSON.stringify(value)}\n`),
-  }
-}
-
-/** A broken connection may end in the middle of a line. */
-function parsed(line: string): PodNews | undefined {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
   }
 }
 

@@ -20,6 +20,7 @@ import { exactNumber, isCutObject } from 'porcupine-ts'
 import { UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 import { lowerBound } from '../lower-bound.ts'
+import { unlessThrown } from '../unless-thrown.ts'
 import type { History } from './history.ts'
 import { HistoryBuilder, malformedHistory } from './history-builder.ts'
 import { opOfLine } from './history-line.ts'
@@ -130,11 +131,7 @@ export class HistoryParser {
   }
 
   #decode(bytes: Uint8Array): string | undefined {
-    try {
-      return this.#decoder.decode(bytes)
-    } catch {
-      return undefined
-    }
+    return unlessThrown(() => this.#decoder.decode(bytes), undefined)
   }
 }
 

@@ -6,6 +6,7 @@ import { passes } from '../../campaign/shrink/passes.ts'
 import { type ShrinkStep, type Shrunk, shrinkCase } from '../../campaign/shrink/shrink-case.ts'
 import type { Case } from '../../core/case.ts'
 import { type FoundAnomaly, showsSame } from '../../core/results/case-result.ts'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import type { FinishedRun } from '../finished-run.ts'
 import type { Observer } from '../observer.ts'
@@ -47,11 +48,7 @@ export async function searchSmallest(
   return found
 
   function shows(candidate: Case, wanted: FoundAnomaly): boolean {
-    try {
-      return showsSame(runCase(candidate, parts).result, wanted)
-    } catch {
-      return false
-    }
+    return unlessThrown(() => showsSame(runCase(candidate, parts).result, wanted), false)
   }
 }
 

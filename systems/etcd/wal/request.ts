@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
+import { unlessThrown } from '../../../harness/core/unless-thrown.ts'
 
 /**
  * Only an InternalRaftRequest has this header field. A request without it belongs to the v2 API, which etcd 3.4 and 3.5
@@ -60,11 +61,7 @@ const DEPTH_MAX = 16
 
 /** Decodes a request and never throws. Data that does not parse becomes a request of kind 'unknown' without writes. */
 export function decodeRequest(data: Uint8Array): LogRequest {
-  try {
-    return decode(data)
-  } catch {
-    return { kind: 'unknown', writes: [], conditional: false }
-  }
+  return unlessThrown(() => decode(data), { kind: 'unknown', writes: [], conditional: false })
 }
 
 function decode(data: Uint8Array): LogRequest {

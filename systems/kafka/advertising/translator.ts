@@ -1,7 +1,9 @@
 /** Follows a client's connection to a broker, since only the request says which layout a reply has. */
 import type { AddressTranslator } from '../../../harness/contracts/advertising.ts'
+import { frameSplitter } from '../../../harness/contracts/split-frames.ts'
 import { UsageError } from '../../../harness/core/errors.ts'
 import type { ServerAddress } from '../../../harness/core/server-address.ts'
+import { unlessThrown } from '../../../harness/core/unless-thrown.ts'
 import { ACCESS } from '../access.ts'
 import { REPLIES, type Translate, translateReply } from './replies.ts'
 
@@ -50,35 +52,14 @@ function translator(translate: Translate): AddressTranslator {
   return { request: (bytes) => void requests(bytes, note), reply: (bytes) => replies(bytes, answer) }
 }
 
-/** Returns a function that collects bytes, and maps each whole frame. It joins the pieces of a frame only when all have come. */
+/** Returns a function that collects bytes, and maps each whole frame. */
 function framer(): (bytes: Uint8Array, map: (frame: Buffer) => Buffer) => readonly Uint8Array[] {
-  let [pieces, size, needed] = [[] as Uint8Array[], 0, 4]
   let isKafka: boolean | undefined
-  return (bytes, map) => {
-    if (isKafka === false) return [bytes]
-    pieces.push(bytes)
-    size += bytes.length
-    if (size < needed) return []
-    let rest = Buffer.concat(pieces)
+  const split = frameSplitter((rest) => {
+    if (rest.length < 4 && isKafka !== false) return undefined
     isKafka ??= rest.readUInt32BE() <= FIRST_FRAME_MAX
-    if (!isKafka) return [rest]
-    const frames: Buffer[] = []
-    const nextSize = () => 4 + (rest.length < 4 ? 0 : rest.readUInt32BE())
-    for (needed = nextSize(); rest.length >= needed; needed = nextSize()) {
-      frames.push(unlessMalformed(rest.subarray(0, needed), map))
-      rest = rest.subarray(needed)
-    }
-    pieces = [rest]
-    size = rest.length
-    return frames
-  }
-}
-
-/** Passes on a frame that cannot be parsed, such as the bare token that follows version 0 of SaslHandshake. */
-function unlessMalformed(frame: Buffer, map: (frame: Buffer) => Buffer): Buffer {
-  try {
-    return map(frame)
-  } catch {
-    return frame
-  }
+    return isKafka ? 4 + rest.readUInt32BE() : rest.length
+  })
+  // A frame that cannot be parsed is passed on, such as the bare token that follows version 0 of SaslHandshake.
+  return (bytes, map) => [...split(bytes)].map((frame) => (isKafka ? unlessThrown(() => map(frame), frame) : frame))
 }

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { isAbsolute, join, relative, resolve } from 'node:path'
+import { unlessThrown } from '../../../core/unless-thrown.ts'
 import { pathInPackage } from '../../../execute/package-paths.ts'
 import type { PackageManager } from './package-manager.ts'
 
@@ -64,11 +65,8 @@ type Manifest = { readonly [field in 'dependencies' | 'devDependencies']?: objec
 }
 
 export function manifestIn(folder: string): Manifest {
-  try {
-    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) ?? {}
-  } catch {
-    return {} // npm cannot install anything from a missing or malformed package.json either.
-  }
+  // npm cannot install anything from a missing or malformed package.json either.
+  return unlessThrown(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) ?? {}, {})
 }
 
 export function dependenciesIn(folder: string): { readonly [name: string]: unknown } {

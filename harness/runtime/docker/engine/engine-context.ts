@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
+import { unlessThrown } from '../../../core/unless-thrown.ts'
 
 export type Variables = { readonly [name: string]: string | undefined }
 type Config = { readonly currentContext?: string; readonly proxies?: { readonly [host: string]: Variables } }
@@ -45,11 +46,7 @@ export function dockerFolder(variables: Variables): string {
 
 /** Reads config.json. As for the docker command, a file that is missing or malformed counts as empty. */
 export function dockerConfig(variables: Variables): Config {
-  try {
-    return { ...(readJson(join(dockerFolder(variables), 'config.json')) as Config) }
-  } catch {
-    return {}
-  }
+  return unlessThrown(() => ({ ...(readJson(join(dockerFolder(variables), 'config.json')) as Config) }), {})
 }
 
 function readJson(path: string): unknown {

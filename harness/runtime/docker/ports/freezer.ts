@@ -3,6 +3,7 @@
  * CPU time of a container only once a second. It works only if the engine runs on this machine.
  */
 import { readFileSync } from 'node:fs'
+import { unlessThrown } from '../../../core/unless-thrown.ts'
 
 /**
  * Returns true if process `pid` is in the control group of the container `id`, and the kernel has frozen all of that
@@ -20,9 +21,6 @@ export function isFrozen(pid: number, id: string, root = ''): boolean {
 }
 
 function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'latin1')
-  } catch {
-    return '' // The process or its control group is not visible from here.
-  }
+  // The process or its control group may not be visible from here.
+  return unlessThrown(() => readFileSync(file, 'latin1'), '')
 }
