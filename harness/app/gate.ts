@@ -1,6 +1,7 @@
 /** All requests of one instance pass through its gate, which can hold back the outputs while the commits pass, or the reverse. */
 import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
+import { frameSplitter } from '../contracts/split-frames.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 
 type Waiting = ServiceRequest & { readonly frame: Buffer }
@@ -51,7 +52,7 @@ export class Gate {
 
   /** Returns the stream for one connection. What it holds when the connection ends is dropped, as if it had never been sent. */
   pass(reader: RequestReader): Transform {
-    const framesOf = splitter(reader)
+    const framesOf = frameSplitter((bytes) => reader.lengthOf(bytes))
     const take = async (chunk: Buffer): Promise<void> => {
       for (const frame of framesOf(chunk)) {
         const request = reader.read(frame)
@@ -104,25 +105,5 @@ export class Gate {
 
   #holdsOn(kind: ServiceRequest['kind']): readonly Hold[] {
     return [...this.#holds.values()].filter((hold) => hold.kind === kind)
-  }
-}
-
-/** Returns a function that yields the frames which a chunk completes. It joins the chunks of a large frame only once. */
-function splitter(reader: RequestReader): (chunk: Buffer) => Iterable<Buffer> {
-  let chunks: Buffer[] = []
-  let missing = 0
-  return function* (chunk) {
-    chunks.push(chunk)
-    missing -= chunk.length
-    if (missing > 0) return
-    let rest: Buffer = Buffer.concat(chunks)
-    while (rest.length > 0) {
-      const length = reader.lengthOf(rest) ?? rest.length + 1
-      missing = length - rest.length
-      if (missing > 0) break
-      yield rest.subarray(0, length)
-      rest = rest.subarray(length)
-    }
-    chunks = [rest]
   }
 }

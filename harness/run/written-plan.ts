@@ -2,7 +2,7 @@
 import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
 import { readAppliedDetail } from '../core/faults/applied-detail.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
-import { type History, NEMESIS } from '../core/history/history.ts'
+import { type History, nemesisOps } from '../core/history/history.ts'
 import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { BETWEEN_GROUPS } from '../core/plan/grammar.ts'
@@ -110,9 +110,7 @@ function fieldsOf(op: FaultOp | undefined): Fields {
 function faultsOfMain(history: History): { readonly faults: readonly Ops[]; readonly mainNs: number } {
   const faults = new Map<number, Ops>()
   let mainNs = 0
-  for (let index = 0; index < history.length; index++) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
+  for (const op of nemesisOps(history)) {
     mainNs = op.time
     if (isPhaseOp(op) && op.value.phase !== 'main') break
     if (!isFaultOp(op)) continue

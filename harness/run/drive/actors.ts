@@ -53,6 +53,20 @@ export type Actors = {
   begin(host: Host): void
 }
 
+/** What the drivers of simulated and of real runs both need. */
+export type Drive = {
+  readonly conductor: Conductor
+  readonly nemesis: Nemesis
+  /** The log in which the driver records each leader. The nemesis reads it while waiting for a failover. */
+  readonly leaders?: LeaderLog
+  readonly conditions?: ConditionLog
+  readonly servers?: ServerWatch
+  readonly deadlineMs: number
+  readonly record: (ops: readonly Op[]) => void
+  /** This function starts the run's plans, once the main phase has begun. */
+  readonly begin?: ((host: Host) => void) | undefined
+}
+
 /** Only a run on real servers has these parts. */
 type OnServers = Pick<ClosingParts, 'keptClients'> & {
   readonly drawFor?: DrawFor

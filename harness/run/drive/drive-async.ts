@@ -3,19 +3,14 @@
  * carries it out, with promises and one monotonic clock.
  */
 
-import type { Host } from '../../conductor/ask.ts'
-import type { Conductor } from '../../conductor/conductor.ts'
-import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { MessageWindow } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { until } from '../../contracts/until.ts'
-import type { Op } from '../../core/history/op.ts'
-import type { ServerWatch } from '../servers/server-watch.ts'
+import type { Drive } from './actors.ts'
 import { AsyncHost } from './async-host.ts'
 import { ClientStarts } from './client-starts.ts'
 import { Clients } from './clients.ts'
-import type { ConditionLog } from './conditions.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
 /**
@@ -24,24 +19,14 @@ import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
  */
 const EVENTS_PER_TURN = 200
 
-export type AsyncDrive = {
-  readonly conductor: Conductor
+export type AsyncDrive = Drive & {
   readonly cluster: Pick<
     AsyncCluster,
     'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic'
   >
-  readonly nemesis: Nemesis
-  /** The log in which the driver records each leader. The nemesis reads it while waiting for a failover. */
-  readonly leaders?: LeaderLog
-  readonly conditions?: ConditionLog
-  readonly servers?: ServerWatch
-  readonly deadlineMs: number
   readonly keepsClients?: true | undefined
-  readonly record: (ops: readonly Op[]) => void
   /** This monotonic clock returns whole nanoseconds since the start of the run. */
   readonly nowNs: () => number
-  /** This function starts the run's plans, once the main phase has begun. */
-  readonly begin?: ((host: Host) => void) | undefined
   /** Aborting this signal ends the run immediately. */
   readonly signal?: AbortSignal
 }

@@ -4,34 +4,18 @@
  * caller can show progress and be interrupted.
  */
 
-import type { Host } from '../../conductor/ask.ts'
-import type { Conductor } from '../../conductor/conductor.ts'
-import type { Nemesis } from '../../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import { SimHost } from '../../conductor/sim-host.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
-import { isPhaseOp, type Op } from '../../core/history/op.ts'
-import type { ServerWatch } from '../servers/server-watch.ts'
-import type { ConditionLog } from './conditions.ts'
+import { isPhaseOp } from '../../core/history/op.ts'
+import type { Drive } from './actors.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
 /** The driver yields after this many events, which take a few milliseconds. */
 const EVENTS_PER_YIELD = 5_000
 
-export type SimDrive = {
-  readonly conductor: Conductor
-  readonly cluster: SimCluster
-  readonly nemesis: Nemesis
-  /** The log in which the driver records each leader. The nemesis reads it while waiting for a failover. */
-  readonly leaders?: LeaderLog
-  readonly conditions?: ConditionLog
-  readonly servers?: ServerWatch
-  readonly deadlineMs: number
-  readonly record: (ops: readonly Op[]) => void
-  /** Starts the scripted faults. It is called once the workload's main phase has begun. */
-  readonly begin?: ((host: Host) => void) | undefined
-}
+export type SimDrive = Drive & { readonly cluster: SimCluster }
 
 /**
  * Drives the whole run, and returns the observed leaders. A cluster that never became ready gets no operations. Throws

@@ -72,8 +72,8 @@ export function availabilityOf(
     if (applied === undefined || verified === undefined || impugned !== undefined) return []
     const toNs = Math.max(applied, healed ?? endNs)
     const fromNs = injectionBeganNs(detail, applied)
-    const from = firstAt(history, fromNs)
-    const to = firstAt(history, toNs)
+    const from = lowerBound(history.columns.time, fromNs)
+    const to = lowerBound(history.columns.time, toNs)
     const during = outages.filter((outage) => overlapNs(outage, { fromNs, toNs }) > 0)
     return [
       {
@@ -87,11 +87,6 @@ export function availabilityOf(
       },
     ]
   })
-}
-
-/** Returns the index of the first op at or after this time. */
-function firstAt({ columns: { time } }: History, atNs: number): number {
-  return lowerBound(time, atNs)
 }
 
 function served({ columns }: History, from: number, to: number): { readonly [f: string]: OkShare } {

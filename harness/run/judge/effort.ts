@@ -11,7 +11,7 @@ import { takesOut } from '../../contracts/takes-out.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { injectionBeganNs } from '../../core/faults/applied-detail.ts'
 import { isRole } from '../../core/faults/fault.ts'
-import { type History, NEMESIS } from '../../core/history/history.ts'
+import { type History, nemesisOps } from '../../core/history/history.ts'
 import { isPhaseOp } from '../../core/history/op.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import { isProbe } from '../../core/probes.ts'
@@ -86,14 +86,9 @@ type Success = readonly [beganNs: number, endedNs: number]
 /** Yields the start and end times of the successful operations that began before the final reads, in order of invocation. */
 function* successesOf(history: History): Generator<Success> {
   const { process, time } = history.columns
-  const isFinal = (op: ReturnType<History['op']>): boolean => isPhaseOp(op) && op.value.phase === 'final'
-  const final = process.findIndex((each, index) => each === NEMESIS && isFinal(history.op(index)))
+  const final = nemesisOps(history).find((op) => isPhaseOp(op) && op.value.phase === 'final')?.index ?? Infinity
   for (const { invocation, completion, outcome } of history.operations()) {
-    if (
-      outcome === 'ok' &&
-      !isProbe(history.columns.process[invocation] as number) &&
-      (final === -1 || invocation < final)
-    )
+    if (outcome === 'ok' && !isProbe(process[invocation] as number) && invocation < final)
       yield [time[invocation] as number, time[completion as number] as number]
   }
 }

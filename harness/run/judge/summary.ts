@@ -5,9 +5,9 @@
 
 import { readAppliedDetail } from '../../core/faults/applied-detail.ts'
 import type { FaultPhase } from '../../core/faults/fault.ts'
-import { type History, NEMESIS } from '../../core/history/history.ts'
+import { type History, nemesisOps } from '../../core/history/history.ts'
 import { isFaultOp } from '../../core/history/op.ts'
-import type { Json } from '../../core/json.ts'
+import { fieldsIn, type Json } from '../../core/json.ts'
 import { DROPPED_NOTHING } from '../../core/results/idle-cuts.ts'
 import type { FaultSummary, OpCounts } from '../../core/results/record.ts'
 
@@ -41,10 +41,7 @@ export function summarize(history: History): HistorySummary {
 export function faultSummaries(history: History): readonly FaultSummary[] {
   type Growing = Omit<FaultSummary, 'phases'> & { readonly phases: { [phase in FaultPhase]?: number } }
   const faults = new Map<number, Growing>()
-  for (let index = 0; index < history.length; index++) {
-    if (history.columns.process[index] !== NEMESIS) continue
-    const op = history.op(index)
-    if (!isFaultOp(op)) continue
+  for (const op of nemesisOps(history).filter(isFaultOp)) {
     const { fault, phase, target, nodes, detail } = op.value
     const known = faults.get(fault)
     // `detail` keeps the result of checking whether the fault took effect, or the reason why it was skipped. The
@@ -69,6 +66,6 @@ export function faultSummaries(history: History): readonly FaultSummary[] {
 }
 
 function parametersOf(detail: Json): Pick<FaultSummary, 'parameters'> {
-  const isMapping = typeof detail === 'object' && detail !== null && !Array.isArray(detail)
-  return isMapping && Object.keys(detail).length > 0 ? { parameters: detail as { readonly [name: string]: Json } } : {}
+  const parameters = fieldsIn(detail)
+  return Object.keys(parameters).length > 0 ? { parameters } : {}
 }

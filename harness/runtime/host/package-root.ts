@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { packageFile } from '../../core/entry-points.ts'
 import { InternalError } from '../../core/errors.ts'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 
 const PACKAGE = 'ordeal'
 
@@ -14,10 +15,6 @@ export function packageRoot(folder: string = fileURLToPath(packageFile(''))): st
 }
 
 function packageName(file: string): unknown {
-  try {
-    const content: unknown = JSON.parse(readFileSync(file, 'utf8'))
-    return typeof content === 'object' && content !== null && 'name' in content ? content.name : undefined
-  } catch {
-    return undefined // Treat a missing or malformed package.json as having no name.
-  }
+  // Treat a missing or malformed package.json as having no name.
+  return unlessThrown(() => JSON.parse(readFileSync(file, 'utf8')).name, undefined)
 }

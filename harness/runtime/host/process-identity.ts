@@ -5,6 +5,7 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 
 export type ProcessIdentity = {
   readonly pid: number
@@ -96,11 +97,7 @@ function exists(pid: number): boolean {
 
 /** Returns true if /proc shows this process's pid namespace. A container may have its host's /proc mounted instead. */
 function hasOwnProc(): boolean {
-  try {
-    return readlinkSync('/proc/self') === String(process.pid)
-  } catch {
-    return false
-  }
+  return unlessThrown(() => readlinkSync('/proc/self') === String(process.pid), false)
 }
 
 function bootId(): string {
@@ -113,17 +110,9 @@ function hostId(): string {
 }
 
 function pidNamespace(): string | undefined {
-  try {
-    return readlinkSync('/proc/self/ns/pid')
-  } catch {
-    return undefined
-  }
+  return unlessThrown(() => readlinkSync('/proc/self/ns/pid'), undefined)
 }
 
 function read(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return undefined
-  }
+  return unlessThrown(() => readFileSync(file, 'utf8'), undefined)
 }

@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { until } from '../../contracts/until.ts'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 
 type Process = { readonly pid: number; readonly parent: number; readonly session: number; readonly isStopped: boolean }
 
@@ -108,13 +109,9 @@ export function killMarked(folder: string): void {
 /** Kills the processes whose environment contains this text, with the groups that they lead. Only Linux shows the environments. */
 export function killByEnvironment(text: string): void {
   if (process.platform !== 'linux') return
-  const isMarked = ({ pid }: Process): boolean => {
-    try {
-      return readFileSync(`/proc/${pid}/environ`).includes(text)
-    } catch {
-      return false // The process has just exited, or belongs to another user.
-    }
-  }
+  // The read fails if the process has just exited, or belongs to another user.
+  const isMarked = ({ pid }: Process): boolean =>
+    unlessThrown(() => readFileSync(`/proc/${pid}/environ`).includes(text), false)
   signalAll(
     () => allProcesses().filter(isMarked),
     (pid) => {
@@ -149,11 +146,7 @@ export function connectionsOf(leader: number): number | undefined {
 }
 
 function targetOf(link: string): string {
-  try {
-    return readlinkSync(link)
-  } catch {
-    return '' // The file has just been closed.
-  }
+  return unlessThrown(() => readlinkSync(link), '') // The file may just have been closed.
 }
 
 export function haveEnded(pids: readonly number[]): boolean {

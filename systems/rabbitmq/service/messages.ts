@@ -1,6 +1,7 @@
 /** Converts between ordeal's messages and amqplib's. A header with the name of an AMQP property stands for that property. */
 import type { Message as Delivery, Options } from 'amqplib'
 import type { Message } from '../../../harness/contracts/service-support.ts'
+import { unlessThrown } from '../../../harness/core/unless-thrown.ts'
 
 const PROPERTIES = [
   ['content-type', 'contentType'],
@@ -35,9 +36,5 @@ export function fromDelivery({ content, properties }: Delivery): Message {
 }
 
 function isJson(body: Buffer): boolean {
-  try {
-    return JSON.parse(body.toString()) !== undefined
-  } catch {
-    return false
-  }
+  return unlessThrown(() => JSON.parse(body.toString()) !== undefined, false)
 }
