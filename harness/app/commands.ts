@@ -44,7 +44,12 @@ export function relayedBy(command: string): readonly ServerAddress[] {
 /** Returns what the command prints. Rejects with EnvironmentError COMMAND_FAILED, or with the signal's reason. */
 export async function outputOf(option: string, command: string, signal: AbortSignal, input?: Buffer): Promise<Buffer> {
   const shell = ['sh', '-c', restoreSecrets(command, process.env)]
-  const { failure, stdout, stderr } = await runCommand(shell, { input, signal, withinMs: DEADLINE_MS })
+  const { failure, stdout, stderr } = await runCommand(shell, {
+    input,
+    signal,
+    withinMs: DEADLINE_MS,
+    needsAllOutput: true,
+  })
   if (failure === undefined) return stdout
   const said = hideSecrets(stderr).replace(/\s+/g, ' ').trim().slice(-300)
   throw new EnvironmentError('COMMAND_FAILED', `${option} ${failure}${said && `: ${said}`}`, {

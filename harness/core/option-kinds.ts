@@ -47,7 +47,7 @@ type Kind<Value = unknown, Input = string> = {
 /** Free text can name code or a target, so a row that takes it must state its `trust`. */
 type FreeText = { readonly isFreeText: true }
 
-type Choice<Name> = Omit<Kind<Name>, 'choices'> & { readonly choices: readonly Name[] }
+export type ChoiceKind<Name> = Omit<Kind<Name>, 'choices'> & { readonly choices: readonly Name[] }
 
 type Details<Field> = {
   /** The places that take the option, if they differ from those of its group. */
@@ -113,7 +113,7 @@ export const MAPPING: Kind<{ [name: string]: string }, readonly string[]> & Free
   write: assignmentsOf,
 }
 
-export function choice<const Name extends string>(choices: readonly Name[], placeholder = 'name'): Choice<Name> {
+export function choice<const Name extends string>(choices: readonly Name[], placeholder = 'name'): ChoiceKind<Name> {
   const read = (typed: string, flag: string) => {
     if (!choices.includes(typed as Name)) throw unknownName('BAD_OPTION', flag, typed, choices)
     return typed as Name

@@ -156,7 +156,8 @@ export class Pods {
         throw new EnvironmentError('NO_POD', `no pod has started for ${WAIT_MINUTES} minutes: ${found}`, {
           hint: 'Make room in the namespace, or lower the requests with --pod-patch.',
         })
-      return onWait(found)
+      onWait(found)
+      return undefined
     })
     return started as Pod
   }

@@ -1,7 +1,7 @@
 /** Validates the script.json of an attempt before it runs again. */
 import * as v from 'valibot'
+import { ACCEPTED } from '../accept-option.ts'
 import { parseFile } from '../file-schema.ts'
-import { ACCEPTABLE } from '../options.ts'
 import { scenarioSchema } from '../scenario.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALL_NAMES } from './script-record.ts'
 
@@ -17,7 +17,7 @@ export const attemptSchema = v.strictObject({
   monitors: scenarioSchema.entries.monitors,
   weakReads: v.optional(v.literal(true)),
   recoveryMs: v.optional(v.pipe(v.number(), v.minValue(0))),
-  accept: v.optional(v.picklist(ACCEPTABLE)),
+  accept: v.optional(v.picklist(ACCEPTED.choices)),
   earlierStalls: v.optional(v.array(v.picklist(STALL_NAMES))),
   attempt: v.pipe(v.number(), v.integer(), v.minValue(1)),
   isOptional: v.optional(v.literal(true)),

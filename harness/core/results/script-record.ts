@@ -3,11 +3,11 @@
  * record alone and can never change it.
  */
 
+import type { Accepted } from '../accept-option.ts'
 import type { Configuration } from '../configuration.ts'
 import type { Doubt } from '../doubts/doubt.ts'
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
-import type { ACCEPTABLE } from '../options.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
 import type { Terms } from '../raft/terms.ts'
 import type { NodeRole } from '../roles.ts'
@@ -56,7 +56,7 @@ export type AttemptSpec = {
   /** How long a connected majority may commit no write, if the user has chosen that. */
   readonly recoveryMs?: number
   /** What the user accepts, which is then only a warning. */
-  readonly accept?: (typeof ACCEPTABLE)[number]
+  readonly accept?: Accepted
   /** The stalls that earlier attempts of the same command have found. This attempt does not wait them out again. */
   readonly earlierStalls?: readonly StallName[]
   /** If set, the form is optional and the user did not name it. A miss is then listed as not tested, and fails nothing. */

@@ -10,6 +10,7 @@
 
 import { faultFamily, knownFamily, PLAN_FAMILIES } from '../../../nemesis/index.ts'
 import { withParametersChecked } from '../../../nemesis/own-parameters.ts'
+import type { Task } from '../../conductor/ask.ts'
 import { ScriptConductor, type ScriptSetting } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { verbsFor } from '../../contracts/plan.ts'
@@ -27,7 +28,7 @@ import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Op } from '../../core/history/op.ts'
 import { checkedScript } from '../../core/plan/checked-script.ts'
 import { overdueWarnings } from '../../core/results/overdue-steps.ts'
-import { type Retrying, STALLED, type Stall } from '../../core/results/script-record.ts'
+import { accepts, EXITED, type Retrying, STALLED, type Stall } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
@@ -78,14 +79,25 @@ export type AttemptTrace = {
   readonly hasProbed: boolean
 }
 
-export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
+export function watchServers({
+  spec,
+  system,
+  runtime,
+}: Pick<AttemptParts, 'spec' | 'system' | 'runtime'>): ServerWatch {
+  return new ServerWatch({ scenario: spec, system }, runtime.cluster.nodes, system.runtime !== 'sim')
+}
+
+/** A caller that passes its own `servers` can ask that watch even if the attempt throws. */
+export function* runAttemptOnRuntime(
+  parts: AttemptParts,
+  servers: ServerWatch = watchServers(parts),
+): Steps<AttemptTrace> {
   const { scenario, system, spec, runtime, record, onStep } = parts
   const nodes = nodesOfScript(parts, runtime.cluster.nodes)
   // A family such as `lag` has a verb of its own, which a family of that name in this list would replace.
   const families = familiesOf(scenario, spec.form).filter((family) => !PLAN_FAMILIES.includes(family))
   const ops: Op[] = []
   const watch = hasClosingReads(parts) ? new StallWatch(runtime, parts) : undefined
-  const servers = new ServerWatch({ scenario: spec, system }, runtime.cluster.nodes, system.runtime !== 'sim')
   const conductor = new ScriptConductor({
     ...settingOf(parts, families),
     record(op) {
@@ -115,6 +127,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
+  yield* startAccepted(parts, conductor, servers)
   const isHealed = yield* healAndRead(parts, conductor, tell, stops)
   let closing: ClosingReads | undefined
   if (isHealed && watch?.hasServed && !stops[0]?.retrying.isHopeless) {
@@ -130,6 +143,17 @@ export function* runAttemptOnRuntime(parts: AttemptParts): Steps<AttemptTrace> {
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
   return { notes, isScriptDone, conductor, servers, closing, ...summaryOfStops(stops, warnings, closing, watch) }
+}
+
+/** A real server does not come back by itself, so it would fail the attempt although its exit is accepted. */
+function* startAccepted({ spec, system }: AttemptParts, { verbs }: ScriptConductor, servers: ServerWatch): Steps<void> {
+  if (system.runtime === 'sim' || !accepts(spec, EXITED)) return
+  const killed = verbs.commands.waitingFor('start')
+  const nodes = verbs.commands.members.filter((node) => servers.isDown(node) && !killed.includes(node))
+  function* start(): Task {
+    yield { ask: 'perform', step: { port: 'process', do: 'start', nodes } }
+  }
+  if (nodes.length > 0) yield* verbs.complete(start())
 }
 
 function settingOf(parts: AttemptParts, families: readonly FaultFamily[]): Omit<ScriptSetting, 'record'> {

@@ -1,15 +1,17 @@
 /** Runs the script of a directed scenario on a real cluster, and stores the files from which judge-stored-attempt.ts judges it. */
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { EnvironmentError } from '../../core/errors.ts'
 import type { Stall } from '../../core/results/script-record.ts'
 import { observeFaults } from '../../observers/faults.ts'
 import { termWatchOf } from '../drive/term-watch.ts'
+import type { ServerWatch } from '../servers/server-watch.ts'
 import { Stopwatch } from '../stopwatch.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import type { Attempted } from './attempt-clients.ts'
 import { type AttemptFacts, writeAttempt } from './attempt-files.ts'
-import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
+import { runAttemptOnRuntime, watchServers } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
 import { doubted } from './stall.ts'
 
@@ -59,9 +61,11 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   }
   // An attempt in containers cannot be reproduced from a seed, so the seed only has to differ between attempts.
   const seed = parts.startedAt.getTime() % 2 ** 31
-  const running = runAttemptOnRuntime({ ...parts, seed, runtime, record: (op) => store.append(op), onStep })
-  const { notes, reasons, isScriptDone, conductor, servers, closing, stall, ...script } = await runtime
+  const servers = watchServers({ ...parts, runtime })
+  const running = runAttemptOnRuntime({ ...parts, seed, runtime, record: (op) => store.append(op), onStep }, servers)
+  const { notes, reasons, isScriptDone, conductor, closing, stall, ...script } = await runtime
     .run(running)
+    .catch((error) => rejectWithExits(error, servers, cluster, store.path('nodes')))
     .finally(() => {
       faults.stop()
       return Promise.all([runtime.close(), termWatch?.finish()])
@@ -100,4 +104,19 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...script.retrying,
   }
   writeAttempt(store, facts, notes)
+}
+
+/** A script that gives up may blame something else for what a server's crash has caused. */
+async function rejectWithExits(
+  error: unknown,
+  servers: ServerWatch,
+  cluster: AsyncCluster,
+  logs: string,
+): Promise<never> {
+  if (!(error instanceof EnvironmentError) || servers.end().every(({ cause }) => cause !== undefined)) throw error
+  await cluster.saveLogs(logs).catch(() => {})
+  const doubts = servers.findings(logs).results.flatMap((result) => result.doubts ?? [])
+  const exits = doubts.map(({ sentence, log }) => [sentence, ...(log?.lines ?? [])].join('\n  '))
+  const { code, message, hint, facts } = error
+  throw new EnvironmentError(code, [message, ...exits].join('\n'), { ...(hint && { hint }), facts })
 }

@@ -167,7 +167,10 @@ export class StallWatch {
     this.beginOutage()
   }
 
-  /** Looks at the servers during an outage. Throws NotReached if those that have exited leave no majority, since waiting is then useless. */
+  /**
+   * Looks at the servers during an outage. Throws NotReached if those that have exited leave no majority, since waiting is then useless.
+   * The ServerWatch judges exits. These looks only end the wait, and also work where no exit is reported.
+   */
   *look(members: readonly string[], { verbs }: ScriptConductor): Steps<void> {
     const { cluster, nowNs, events = 0 } = this.#runtime
     if (nowNs() < this.#lookedNs + LOOK_EVERY_NS || !cluster.ports.names.includes('process')) return

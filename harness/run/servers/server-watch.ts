@@ -79,6 +79,12 @@ export class ServerWatch {
     if (server) server.servedNs = op.time
   }
 
+  /** Returns true if the node's server has exited, and has not started since. */
+  isDown(node: string): boolean {
+    const last = this.#servers.get(node)?.lives.at(-1)
+    return last !== undefined && last.nextStartNs === undefined
+  }
+
   /** Waits until the replicas of these members have caught up. The caller must have healed every fault. */
   *awaitReplicas(members: readonly string[], withinMs: number = RECOVERY_MS): Task {
     this.#caughtUp = yield* catchUp(members, withinMs)

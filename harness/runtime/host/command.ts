@@ -25,6 +25,8 @@ export type CommandOptions = {
   readonly input?: string | Uint8Array | Readable | undefined
   /** The output is appended to this file, and not returned. What the command leaves running can write there even after ordeal's end. */
   readonly log?: string
+  /** If the output is an answer, the call also waits for what the command's background jobs print, up to the time limit. */
+  readonly needsAllOutput?: boolean
   /** Receives each line of stdout and stderr when it is printed. */
   readonly onLine?: (line: string) => void
 }
@@ -74,10 +76,11 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   const timer = withinMs && setTimeout(() => stopped.resolve(`did not end within ${withinMs / 1_000} s`), withinMs)
   signal?.addEventListener('abort', abort)
   const whyStopped = await Promise.race([exited, stopped.promise])
-  clearTimeout(timer)
-  signal?.removeEventListener('abort', abort)
   if (whyStopped !== undefined) await end(child, leader, graceMs)
   release()
+  if (options.needsAllOutput) await Promise.race([subprocess, stopped.promise])
+  clearTimeout(timer)
+  signal?.removeEventListener('abort', abort)
   // After a long stall of this process, the timer is due before the pipes have been read. One more turn reads them.
   if ((await within(LAST_OUTPUT_MS, subprocess, 'open')) === 'open') await nextTurn()
   const result = printed()
@@ -130,7 +133,7 @@ function collect(child: ChildProcess, { onLine }: CommandOptions, onTooMuch: () 
 async function end(child: ChildProcess, leader: number, graceMs: number): Promise<void> {
   try {
     if (haveEnded([leader])) return // It has exited by itself, which a stalled process learns only after its timers.
-    if (graceMs > 0) await endTree(leader, graceMs)
+    if (graceMs > 0) await endTree(leader, graceMs, 'all')
     else killTreeNow(leader)
   } catch {
     child.kill('SIGKILL') // This machine cannot list its processes, as on Windows.

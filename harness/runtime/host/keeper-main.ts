@@ -10,7 +10,8 @@ const STARTING_MS = 100
 
 const kept = new Map<number, Kept>()
 for await (const line of createInterface({ input: process.stdin })) {
-  const order: Order = JSON.parse(line)
+  const order = orderIn(line)
+  if (order === undefined) continue
   if ('keep' in order) kept.set(order.id, order.keep)
   else if ('release' in order) kept.delete(order.release)
   else await end([order.end])
@@ -18,6 +19,15 @@ for await (const line of createInterface({ input: process.stdin })) {
 await end([...kept.values()])
 const marked = [...kept.values()].flatMap(({ mark }) => (mark === undefined ? [] : { mark }))
 if (marked.length > 0) await sleep(STARTING_MS).then(() => end(marked))
+
+/** Ordeal's death may cut its last line short. */
+function orderIn(line: string): Order | undefined {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return undefined
+  }
+}
 
 async function end(all: readonly Kept[]): Promise<void> {
   await Promise.allSettled(all.map(endLeader))

@@ -61,14 +61,20 @@ export async function killTree(...sessions: readonly number[]): Promise<void> {
   await until({ withinMs: SIGNAL_MS, everyMs: LOOK_AGAIN_MS }, () => haveEnded(pids))
 }
 
-/** Sends SIGTERM to the leader's group, gives the leader `graceMs` to end, and then kills all remaining processes. */
-export async function endTree(leader: number, graceMs: number = GRACE_MS): Promise<void> {
-  const sessions = treeOf(leader).map(({ session }) => session)
+/** Sends SIGTERM to the leader's group, gives the leader or all processes `graceMs` to end, and then kills all remaining processes. */
+export async function endTree(
+  leader: number,
+  graceMs: number = GRACE_MS,
+  awaited: 'leader' | 'all' = 'leader',
+): Promise<void> {
+  const tree = treeOf(leader)
+  const sessions = tree.map(({ session }) => session)
+  const pids = awaited === 'all' ? tree.map(({ pid }) => pid) : [leader]
   if (sessions.length === 0) return
   if (graceMs > 0) {
     resumeTree(leader)
     send(-leader, 'SIGTERM')
-    await until({ withinMs: graceMs, everyMs: LOOK_AGAIN_MS }, () => haveEnded([leader]))
+    await until({ withinMs: graceMs, everyMs: LOOK_AGAIN_MS }, () => haveEnded(pids))
   }
   await killTree(...sessions)
 }

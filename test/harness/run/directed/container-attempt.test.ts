@@ -10,6 +10,7 @@ import {
   type ScriptContext,
 } from '../../../../harness/contracts/script.ts'
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
+import { EnvironmentError } from '../../../../harness/core/errors.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT } from '../../../../harness/core/results/script-record.ts'
 import { executeAttempt } from '../../../../harness/execute/directed/container-attempts.ts'
@@ -57,7 +58,7 @@ function scenario(
   }
 }
 
-function execute(directed: DirectedScenario) {
+function execute(directed: DirectedScenario, more = {}) {
   const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
@@ -66,15 +67,16 @@ function execute(directed: DirectedScenario) {
     settings: {},
     nodes: 3,
     attempt: 1,
+    ...more,
   }
   const system = { ...etcd, raftLog: NOTATION_READER }
   return executeAttempt({ scenario: directed, system, spec }, 'sample', root, {})
 }
 
 /** Returns the first try, which runs on the given cluster. */
-async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
+async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3), more = {}) {
   vi.mocked(startServers).mockResolvedValueOnce(cluster)
-  const [{ record, folder }] = await execute(directed)
+  const [{ record, folder }] = await execute(directed, more)
   const { history } = judgeStoredAttempt(folder, { scenario: directed, system: etcd }, NOTATION_READER)
   return { record, history, directory: resolve(folder), cluster }
 }
@@ -153,6 +155,21 @@ describe('the watch on the servers of an attempt', () => {
   it("expects the script's kills, and ordeal's own at the end", async () => {
     const { record } = await attempt(scenario(sampleScript), watched(false))
     expect([record.verdict, record.exits, record.notChecked]).toEqual(['valid', undefined, undefined])
+  })
+
+  it('quotes a crash in the error of a script that gives up', async () => {
+    const givingUp = scenario(function* (context) {
+      yield* sampleScript(context)
+      throw new EnvironmentError('NOT_JOINED', 'n3 probably never joined')
+    })
+    await expect(attempt(givingUp, watched(true))).rejects.toThrow(/never joined\nn3 exited at .*panic: bad index/s)
+  })
+
+  it('starts a crashed server again if the user accepts exits', async () => {
+    const cluster = watched(true)
+    const perform = vi.spyOn(cluster.ports, 'perform')
+    await attempt(scenario(sampleScript), cluster, { accept: 'unexpected-exit' })
+    expect(perform).toHaveBeenCalledWith({ port: 'process', do: 'start', nodes: expect.arrayContaining(['n3']) })
   })
 
   it('quotes the saved log of a server that crashed, and allows no other try', async () => {

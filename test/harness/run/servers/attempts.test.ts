@@ -112,10 +112,10 @@ it('an attempt of release 0.6.0 whose cluster never served again is still invali
 })
 
 describe('a user accepts the exits of attempts', () => {
-  it.each(['unexpected-exit', 'majority-stalled,unexpected-exit'])('with --accept %s, and is warned', async (names) => {
+  it.each(['unexpected-exit', 'unexpected-exit,majority-stalled'])('with --accept %s, and is warned', async (names) => {
     const { exitCode, stdout, folders } = await guarantees('committed-write-survives:holders-crash', '--accept', names)
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/warning: An exit was accepted: n\d exited/)])
-    expect(JSON.parse(read(folders[0], 'record.json')).replay).toContain(`--accept ${names}`)
+    expect(JSON.parse(read(folders[0], 'record.json')).replay).toContain(`--accept ${names.split(',').sort()}`)
     expect((await ordealHere(['check', folders[0]])).exitCode).toBe(0)
   })
 

@@ -34,6 +34,25 @@ describe('a command', { ...needs(LINUX), timeout: 30_000 }, () => {
     expect((await shell('true', { input: Buffer.alloc(1_000_000) })).failure).toBeUndefined()
   })
 
+  it('whose output is an answer is not over before its background jobs have printed', async () => {
+    const { stdout, failure } = await shell('(sleep 1.2; echo late) & echo early', { needsAllOutput: true })
+    expect([String(stdout), failure]).toEqual(['early\nlate\n', undefined])
+  })
+
+  it('whose output is an answer fails if a background job keeps it open beyond the limit', async () => {
+    const { failure } = await shell('sleep 2 & echo early', { needsAllOutput: true, withinMs: 200 })
+    expect(failure).toBe('did not end within 0.2 s')
+  })
+
+  it('gives its children the time of grace too', async () => {
+    const folder = temporaryFolder()
+    const stopping = new AbortController()
+    const child = 'trap "sleep 0.2; touch cleaned; exit" TERM; echo ready; while :; do sleep 0.01; done'
+    const options = { folder, signal: stopping.signal, graceMs: 20_000, onLine: () => stopping.abort('stop') }
+    await expect(shell(`sh -c '${child}'; true`, options)).rejects.toBe('stop')
+    expect(existsSync(join(folder, 'cleaned'))).toBe(true)
+  })
+
   it('says how it failed', async () => {
     expect((await shell('exit 3')).failure).toBe('ended with exit code 3')
     expect((await shell('kill -TERM $$')).failure).toBe('ended with SIGTERM')
