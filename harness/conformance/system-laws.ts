@@ -9,17 +9,6 @@ import { LAWS_UNDER_FAULTS } from './system-laws-faults.ts'
 import { LAWS_WHILE_HEALTHY } from './system-laws-healthy.ts'
 import { type SystemLaw, type SystemRig, SystemSession } from './system-session.ts'
 
-/** The client functions that the register conformance tests cover. Other functions need tests of their own. */
-export const FUNCTIONS_WITH_LAWS: readonly string[] = ['read', 'write', 'cas']
-
-/**
- * Returns whether the system's client has read, write or cas, so that the register conformance tests apply. A system
- * without registers, such as a broker, is tested by running its own workload.
- */
-export function hasRegisters({ functions }: { readonly functions: readonly string[] }): boolean {
-  return functions.some((f) => FUNCTIONS_WITH_LAWS.includes(f))
-}
-
 export const SYSTEM_LAWS: readonly SystemLaw[] = [...LAWS_WHILE_HEALTHY, ...LAWS_UNDER_FAULTS]
 
 /** Defines one Vitest test for each conformance law. Each runs on the cluster that `makeRig` returns. */

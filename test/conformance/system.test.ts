@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { FUNCTIONS_WITH_LAWS, hasRegisters, systemLaws } from '../../harness/conformance/system-laws.ts'
+import { systemLaws } from '../../harness/conformance/system-laws.ts'
 import type { SystemRig } from '../../harness/conformance/system-session.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { SimSystem } from '../../harness/contracts/sim-system.ts'
 import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import { asyncSimCluster } from '../support/async-sim-cluster.ts'
+import { FUNCTIONS_WITH_LAWS, hasRegisters } from '../support/register-systems.ts'
 
 const RUNTIMES_WITH_LAWS = ['sim', 'containers']
 

@@ -6,8 +6,8 @@
 
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
-import { CAUGHT_BY_FORM } from '../../../systems/raft-kv/bugs/caught-by-form.ts'
 import { median, rounded, sum } from '../../bench/numbers.ts'
+import { CAUGHT_BY_FORM } from '../../support/caught-by-form.ts'
 import { buildImages, recorded } from '../support/records.ts'
 import { runScript, scriptCase } from '../support/script-case.ts'
 

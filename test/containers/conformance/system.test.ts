@@ -5,7 +5,7 @@
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
-import { hasRegisters, systemLaws } from '../../../harness/conformance/system-laws.ts'
+import { systemLaws } from '../../../harness/conformance/system-laws.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
@@ -14,6 +14,7 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
+import { hasRegisters } from '../../support/register-systems.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 async function start(system: ContainerSystem): Promise<AsyncCluster> {

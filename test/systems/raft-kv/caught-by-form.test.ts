@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
 import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
-import { CAUGHT_BY_FORM } from '../../../systems/raft-kv/bugs/caught-by-form.ts'
+import { CAUGHT_BY_FORM } from '../../support/caught-by-form.ts'
 
 const SYSTEM = { system: 'raft-kv' }
 const PAIRS = Object.entries(CAUGHT_BY_FORM).flatMap(([form, bugs]) => bugs.map((bug) => [form, bug]))

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { CAUGHT_BY_FORM } from '../../../../systems/raft-kv/bugs/caught-by-form.ts'
+import { CAUGHT_BY_FORM } from '../../../support/caught-by-form.ts'
 import { simulatedForms } from '../../../support/simulated-forms.ts'
 
 const HEALTHY = simulatedForms([])
