@@ -18,7 +18,7 @@ import { sequence } from '../generator/sequence.ts'
 import { nemesisOp } from '../run/drive/phases.ts'
 import { campaignLoad, REGISTER } from './campaign-loads.ts'
 import { coreOperations } from './core-operations.ts'
-import { mainPhase } from './main-phase.ts'
+import { MainPhase } from './main-phase.ts'
 import { plannedOperations } from './planned-operations.ts'
 import { contextOf, turnsOf } from './turns.ts'
 
@@ -61,7 +61,7 @@ export function caseProgram(
     ? finalReads(concurrency)
     : onWorkers(takesPart, workload.finalGenerator(contextOf(planned, 'final')))
   const scheduled = planned.aimed === undefined ? nemesisGenerator(faults) : sequence(nemesisGenerator(faults), IDLE)
-  const main = mainPhase(scheduled, load, timeNs)
+  const main = new MainPhase(scheduled, load, timeNs)
   const program: Program['phases'] = [
     { phase: 'main', generator: main },
     ...(planned.core.length === 0 ? [] : [{ phase: 'liveness' as const, generator: liveness(planned, livenessNs) }]),

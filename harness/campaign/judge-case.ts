@@ -66,9 +66,7 @@ export function checkCase(
 const NOTHING_WRITTEN: CheckResult = undecided('writes', because('no-success', 'no transaction that writes succeeded'))
 
 function hasCommittedWrite(history: History): boolean {
-  for (const op of history.ops())
-    if (op.type === 'ok' && op.f === TRANSACTION && outageKindOf(op) === 'write') return true
-  return false
+  return history.ops().some((op) => op.type === 'ok' && op.f === TRANSACTION && outageKindOf(op) === 'write')
 }
 
 /** Returns the state hashes of the voters in the leader's configuration. Other nodes need not have the whole log. */

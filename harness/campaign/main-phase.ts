@@ -6,16 +6,12 @@
 import { type Context, DONE, type Generator, type GeneratorEvent, type GeneratorStep } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
 
-/** `untilNs` is both the duration and the deadline, because the main phase begins at time 0. */
-export function mainPhase(faults: Generator, operations: Generator, untilNs: number): Generator {
-  return new MainPhase(faults, operations, untilNs)
-}
-
-class MainPhase implements Generator {
+export class MainPhase implements Generator {
   readonly #faults: Generator
   readonly #operations: Generator
   readonly #untilNs: number
 
+  /** `untilNs` is both the duration and the deadline, because the main phase begins at time 0. */
   constructor(faults: Generator, operations: Generator, untilNs: number) {
     this.#faults = faults
     this.#operations = operations

@@ -52,6 +52,7 @@ export class ScriptConductor {
   /** The operations, keyed by the index of their invocation. */
   readonly #operations = new Map<number, Operation>()
   readonly #clients = new Map<string, number>()
+  /** The descriptions of all contract breaches by clients, in order. */
   readonly #breaches: string[] = []
   #index = 0
 
@@ -70,11 +71,6 @@ export class ScriptConductor {
   /** The keys that the scripts' own operations have used so far. */
   get keys(): readonly string[] {
     return [...new Set([...this.#operations.values()].flatMap(({ request }) => request.key ?? []))]
-  }
-
-  /** The descriptions of all contract breaches by clients, in order. */
-  get breaches(): readonly string[] {
-    return this.#breaches
   }
 
   phase(phase: RunPhase): void {

@@ -24,13 +24,9 @@ export type TestedEntry = {
   number(name: string): number
 }
 
-export function subjectOf(
-  notes: ScriptNotes,
-  { history, raft, logged }: ScriptEvidence,
-  operation = 'write',
-): TestedEntry {
+export function subjectOf(notes: ScriptNotes, { history, raft, logged }: ScriptEvidence): TestedEntry {
   const number = (name: string) => notes.numbers[name] ?? 0
-  const invocation = operationOf(notes, history, operation)?.invocation
+  const invocation = operationOf(notes, history, 'write')?.invocation
   const { f = '', key = '', value = null } = invocation ?? {}
   return {
     id: { term: number('T'), index: number('i') },

@@ -58,7 +58,6 @@ export class InsideRecorder implements SimObserver {
   readonly #raft: Pick<SimRaft, 'view' | 'describe'>
   readonly #focus: InsideFocus
   readonly #originUs: number
-  readonly #instants: readonly number[]
   readonly #now = new Map<string, NodeNow>()
   readonly #spans: ReadonlyMap<string, SpanTracker>
   readonly #moments: KeptMoments
@@ -77,11 +76,11 @@ export class InsideRecorder implements SimObserver {
     this.#raft = raft
     this.#focus = focus
     this.#originUs = originUs
-    this.#instants = instantsOf(focus)
-    const near = (fromNs: number, toNs: number) => isNear(this.#instants, fromNs, toNs)
+    const instants = instantsOf(focus)
+    const near = (fromNs: number, toNs: number) => isNear(instants, fromNs, toNs)
     this.#spans = new Map(focus.nodes.map((node) => [node, new SpanTracker(near)]))
     this.#moments = new KeptMoments(focus.violationNs)
-    this.#messages = new MessageTracker(this.#instants)
+    this.#messages = new MessageTracker(instants)
     this.#eventLog = new EventLog(watchedOf(focus), focus.describe, (note) => this.#keep(note))
     this.#copies = new CopyTracker(focus.describe)
     this.#causes = new CauseFinder(focus)

@@ -12,7 +12,6 @@ import { familyIn } from './fault-sentence.ts'
 import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
 
 export type DiskPromise = {
-  readonly family?: string
   readonly sentence: string
   readonly citation?: string
   /** The row that withholds the guarantee or leaves it open. */
@@ -39,9 +38,9 @@ function listedPromises(record: RunRecord, violation: SettingEffect | undefined)
     const named = rows.filter((row) => row.faults.includes(family) && canExplain(row, acted))
     const isMade = named.some(({ promised }) => promised === 'promised')
     const row = named.find(({ promised }) => promised === 'not promised') ?? (isMade ? undefined : named[0])
-    if (row !== undefined) return [{ family, sentence: rowSentence(name, family, row), citation: row.citation, row }]
+    if (row !== undefined) return [{ sentence: rowSentence(name, family, row), citation: row.citation, row }]
     const isDamage = !isMade && familyIn(record, family)?.beyondPromises === true
-    return isDamage ? [{ family, sentence: `No promise of ${name} is known to cover the fault ${family}.` }] : []
+    return isDamage ? [{ sentence: `No promise of ${name} is known to cover the fault ${family}.` }] : []
   })
 }
 

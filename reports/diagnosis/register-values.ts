@@ -12,7 +12,6 @@ export type RegisterValue = { readonly value: Json; readonly revision?: number }
 export type RegisterOperation = {
   /** The index of the operation's invocation in the history. */
   readonly index: number
-  readonly process: number
   readonly node?: string
   readonly startNs: number
   /** The time at which the operation completed. It is absent if the outcome is unknown. */
@@ -37,7 +36,6 @@ export function registerOperation(history: History, index: number): RegisterOper
   const node = invocation.node ?? completion?.node
   return {
     index,
-    process: invocation.process,
     ...(node === undefined ? {} : { node }),
     startNs: invocation.time,
     ...(completion?.type === 'ok' ? { endNs: completion.time } : {}),

@@ -43,12 +43,8 @@ export function queueEvents(history: History): QueueEvents {
     if (operation.f === 'subscribe') bound.push(operation)
     if (operation.f === 'consume' || operation.f === 'drain') consumers.push(operation)
   }
-  const deliveries = new Map<number, DeliveryEvent[]>()
-  for (const each of consumers.flatMap((by) => deliveriesTo(by, sent))) {
-    const known = deliveries.get(each.message)
-    if (known === undefined) deliveries.set(each.message, [each])
-    else known.push(each)
-  }
+  const delivered = consumers.flatMap((by) => deliveriesTo(by, sent))
+  const deliveries = Map.groupBy(delivered, ({ message }) => message)
   return { sent, deliveries, bound, consumers }
 }
 

@@ -17,7 +17,6 @@ export type CanvasContext = {
   strokeRect(x: number, y: number, width: number, height: number): void
   arc(x: number, y: number, radius: number, from: number, to: number): void
   beginPath(): void
-  closePath(): void
   moveTo(x: number, y: number): void
   lineTo(x: number, y: number): void
   rect(x: number, y: number, width: number, height: number): void

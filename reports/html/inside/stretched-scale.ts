@@ -12,7 +12,6 @@ const MARGIN = 40
 const LEAST_NS = 1000
 
 export type StretchedScale = {
-  readonly pieces: readonly TimePiece[]
   readonly fromNs: number
   readonly toNs: number
   /** Returns the pixel position of a time. Times outside the scale are clamped to its ends. */
@@ -43,7 +42,7 @@ export function stretchedScale(moments: readonly number[], start: number, end: n
     add(at[i] as number, at[i + 1] as number, (weight / whole) * room)
   })
   add(last, toNs, weights.length === 0 ? room + MARGIN : MARGIN)
-  return { pieces, fromNs, toNs, x: (timeNs) => positionAt(pieces, timeNs) }
+  return { fromNs, toNs, x: (timeNs) => positionAt(pieces, timeNs) }
 }
 
 /** Returns the relative width of a gap between events: 1 for a microsecond, 4 for a millisecond and 7 for a second. */

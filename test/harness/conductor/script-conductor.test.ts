@@ -240,7 +240,8 @@ describe('the conductor of scripts', () => {
       OK,
     ])
     expect(ops.map(({ type }) => type)).toEqual(['invoke', 'info'])
-    expect(conductor.breaches).toHaveLength(2)
+    const breaches = [expect.any(String), expect.any(String)]
+    expect(() => conductor.assertNoBreach()).toThrow(expect.objectContaining({ facts: { breaches } }))
     expect(() => conductor.assertNoBreach()).toThrow(/broke its contract/)
   })
 

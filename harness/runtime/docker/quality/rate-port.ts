@@ -17,8 +17,6 @@ import { everyPair, isNamed, type Pair } from './qualities.ts'
 import { rateFigures, rateObjections } from './rate-findings.ts'
 import { LIST_CLASSES, type LimitClass, parseClasses, rateBatch, rateCommand } from './rate-rules.ts'
 
-type RateNode = LinkNode
-
 const PROBE_BYTES = 1_200
 /** The size of a probe including its UDP, IP and Ethernet headers, which count towards the limit. */
 const FRAME_BITS = (PROBE_BYTES + 42) * 8
@@ -26,7 +24,7 @@ const SENDING_SECONDS = 0.4
 const EXCESS = 2
 
 export class RatePort {
-  readonly #nodes: readonly RateNode[]
+  readonly #nodes: readonly LinkNode[]
   readonly #prober: LinkProber
   readonly #channelOf: ChannelOf
   readonly #turns = new InTurn()
@@ -34,7 +32,7 @@ export class RatePort {
   /** The tc commands that were last applied to each node. */
   readonly #applied = new Map<string, string>()
 
-  constructor(nodes: readonly RateNode[], prober: LinkProber, channelOf: ChannelOf) {
+  constructor(nodes: readonly LinkNode[], prober: LinkProber, channelOf: ChannelOf) {
     this.#nodes = nodes
     this.#prober = prober
     this.#channelOf = channelOf
@@ -95,7 +93,7 @@ export class RatePort {
     await allDone(online.map((node) => this.#reconcile(node)))
   }
 
-  async #reconcile(node: RateNode): Promise<void> {
+  async #reconcile(node: LinkNode): Promise<void> {
     const limits = this.#limitsOf(node.name).map(({ pair, bitsPerSecond }) => {
       const peer = this.#nodes.find(({ name }) => name === pair.to)
       return { address: peer?.address ?? pair.to, bitsPerSecond }
@@ -135,7 +133,7 @@ export class RatePort {
     return { links, wrong }
   }
 
-  async #classesOf(node: RateNode): Promise<{ node: RateNode; found: readonly LimitClass[] }> {
+  async #classesOf(node: LinkNode): Promise<{ node: LinkNode; found: readonly LimitClass[] }> {
     const { isOk, output } = await this.#channelOf(node).run(LIST_CLASSES)
     return { node, found: isOk ? parseClasses(output) : [] }
   }
