@@ -2,8 +2,7 @@
  * Joins an invocation and its completion into one operation for display, with a one-line description. This file knows
  * only the history's format, and not what a workload's values mean.
  */
-import type { History } from '../harness/core/history/history.ts'
-import { NEMESIS, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
+import { type History, NEMESIS, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
 import type { ClientOp } from '../harness/core/history/op.ts'
 import { value } from './format.ts'
 import { clipped, visibleLine } from './visible.ts'

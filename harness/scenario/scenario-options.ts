@@ -3,8 +3,7 @@
  * use if the options name none.
  */
 
-import type { Settings } from '../contracts/options.ts'
-import { defaultsOfLength } from '../contracts/options.ts'
+import { defaultsOfLength, type Settings } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
 import { only } from '../core/configuration.ts'

@@ -25,8 +25,7 @@ import { inFile, readParsed, readRun } from '../run/store/reader.ts'
 import { SCHEDULE_FILE } from '../run/store/store.ts'
 import { leaderFactsIn } from './check-plans.ts'
 import { drawSchedule } from './check-scenario.ts'
-import type { ResolvedScenario } from './parts.ts'
-import { partsOfScenario } from './parts.ts'
+import { partsOfScenario, type ResolvedScenario } from './parts.ts'
 import { possibleFamilies } from './possible-families.ts'
 
 /**

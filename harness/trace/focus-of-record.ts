@@ -4,8 +4,7 @@
  */
 
 import type { SimRaft } from '../contracts/sim-system.ts'
-import type { History } from '../core/history/history.ts'
-import { NO_PAIR } from '../core/history/history.ts'
+import { type History, NO_PAIR } from '../core/history/history.ts'
 import { type ClientOp, isClientOp } from '../core/history/op.ts'
 import { partsOf } from '../core/history/parts.ts'
 import { nodeNames } from '../core/node-names.ts'

@@ -6,8 +6,7 @@
 import type { SimEvent, SimRaft } from '../contracts/sim-system.ts'
 import { listed } from '../core/listed.ts'
 import { idText, type RaftMessage } from '../core/raft/message.ts'
-import type { InsideFocus } from './focus.ts'
-import { timeText } from './focus.ts'
+import { type InsideFocus, timeText } from './focus.ts'
 import { firstDifference, type NodeNow } from './node-now.ts'
 
 /** An earlier event is mentioned only if it came at most this long before the finding. */

@@ -3,8 +3,7 @@
  * an older value. Most violations of linearizability on registers reduce to such a pair, which is all that a reader
  * needs.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { NO_PAIR } from '../../harness/core/history/history.ts'
+import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf, isInvocation, keyNumber } from '../operation-view.ts'
 import { type RegisterOperation, type RegisterValue, registerOperation } from './register-values.ts'

@@ -2,8 +2,7 @@
  * Extracts the value that a register operation read or wrote. It understands both forms of result: `[revision, value]`
  * with the system's own revision, and the bare value.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { NO_PAIR } from '../../harness/core/history/history.ts'
+import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 

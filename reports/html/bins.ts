@@ -2,8 +2,7 @@
  * Divides a history into time bins of equal length. Each bin counts the operations that ended in it by outcome, and has
  * the latency of those that ended ok. The history is read once, and the quantiles are exact.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
+import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import { niceAtLeast } from './axis.ts'
 
 /** The static chart of the whole run has at most this many bins. */

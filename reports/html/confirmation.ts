@@ -1,8 +1,7 @@
 import { type Confirmed, confirmationRows } from '../confirmation-sentences.ts'
 import { clipped } from '../visible.ts'
 import { bulletList } from './blocks.ts'
-import type { Content } from './markup.ts'
-import { html } from './markup.ts'
+import { type Content, html } from './markup.ts'
 
 /** Lists the results of the recheck and the re-runs, which corroborate an invalid verdict. */
 export function confirmationList(record: Confirmed): Content {

@@ -11,8 +11,7 @@ import { count, duration, seconds } from '../format.ts'
 import { placeOf, plansText } from '../plan-steps.ts'
 import { clipped } from '../visible.ts'
 import { bulletList, card, details, note, scrollable, tag } from './blocks.ts'
-import type { Content, Markup } from './markup.ts'
-import { html, ownLines } from './markup.ts'
+import { type Content, html, type Markup, ownLines } from './markup.ts'
 import { type Column, table } from './table.ts'
 
 const MOST_FAULTS = 150

@@ -4,12 +4,10 @@
  */
 
 import { seconds } from '../format.ts'
-import type { OperationView } from '../operation-view.ts'
-import { callerText, operationLabel } from '../operation-view.ts'
+import { callerText, type OperationView, operationLabel } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
-import type { Content } from './markup.ts'
-import { html } from './markup.ts'
+import { type Content, html } from './markup.ts'
 import { svgText, type TextPlace, withTooltip } from './svg.ts'
 import type { TimeScale } from './time-scale.ts'
 import type { Lane } from './witness-window.ts'

@@ -8,8 +8,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { nodesCalled } from '../nodes-called.ts'
 import { clipped } from '../visible.ts'
 import { bulletList, card, factList } from './blocks.ts'
-import type { Content, Markup } from './markup.ts'
-import { html, ownLines } from './markup.ts'
+import { type Content, html, type Markup, ownLines } from './markup.ts'
 
 const FILES: readonly (readonly [string, string])[] = [
   ['history.jsonl', 'every op, one JSON object a line'],

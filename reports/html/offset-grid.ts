@@ -6,8 +6,7 @@
  */
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
-import type { OperationView } from '../operation-view.ts'
-import { isInvocation, keyNumber, operationView } from '../operation-view.ts'
+import { isInvocation, keyNumber, type OperationView, operationView } from '../operation-view.ts'
 
 const MOST_COLUMNS = 12
 const MOST_WITNESSES = 8

@@ -3,8 +3,7 @@
  * read at 55 s that each take a few milliseconds. A gap between the given instants that is far longer than the other
  * gaps is therefore drawn as a break of fixed width.
  */
-import type { Piece } from './axis.ts'
-import { positionIn } from './axis.ts'
+import { type Piece, positionIn } from './axis.ts'
 
 export type TimePiece = Piece & { readonly folded: boolean }
 export type TimeScale = { readonly pieces: readonly TimePiece[]; x(timeNs: number): number }

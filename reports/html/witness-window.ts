@@ -2,13 +2,10 @@
  * Selects what the timeline of a witness shows: the witness's operations and the concurrent ones, in one lane for each
  * process. The selection is bounded for a history of any size, and operations that do not fit are counted.
  */
-import type { History } from '../../harness/core/history/history.ts'
-import { NO_PAIR } from '../../harness/core/history/history.ts'
+import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
-import type { OperationView } from '../operation-view.ts'
-import { isInvocation, keyNumber, operationsOf, operationView } from '../operation-view.ts'
-import type { TimeScale } from './time-scale.ts'
-import { timeScale } from './time-scale.ts'
+import { isInvocation, keyNumber, type OperationView, operationsOf, operationView } from '../operation-view.ts'
+import { type TimeScale, timeScale } from './time-scale.ts'
 
 export const MOST_WITNESS_OPERATIONS = 40
 const MOST_CONTEXT_OPERATIONS = 80

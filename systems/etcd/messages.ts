@@ -6,8 +6,7 @@
  */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { MethodDefinition, PackageDefinition } from '@grpc/proto-loader'
-import { loadSync } from '@grpc/proto-loader'
+import { loadSync, type MethodDefinition, type PackageDefinition } from '@grpc/proto-loader'
 import { packageFile } from '../../harness/core/entry-points.ts'
 import { InternalError } from '../../harness/core/errors.ts'
 

@@ -1,6 +1,5 @@
 /** Lets directed scenarios run on the user's compose file, which each try starts anew. */
-import type { System } from '../../contracts/system.ts'
-import { isLocal } from '../../contracts/system.ts'
+import { isLocal, type System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { attachedSystem, withoutSecrets } from '../../plugins/attached-system.ts'
 import { attachedBy, isComposeFile } from '../../scenario/attach-option.ts'

@@ -6,8 +6,7 @@
 
 import type { InsideNode, InsideRecord } from '../../../harness/core/results/inside-record.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
-import type { FaultView } from '../../fault-view.ts'
-import { actingBetween } from '../../fault-view.ts'
+import { actingBetween, type FaultView } from '../../fault-view.ts'
 import { counted, seconds } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
