@@ -332,7 +332,7 @@ export async function runOnServers(
     for (const observer of observers) observer.stop?.()
   }
   run.onStage?.('evidence')
-  const leftOut = await collectEvidence(cluster, store, true, run.machineNs(startNs))
+  const leftOut = await collectEvidence(cluster, store, run.machineNs(startNs))
   const { versions, isLeaderInferred, readBack } = cluster
   return { ...actors, ...ending, run, zeroNs: startNs, versions, isLeaderInferred, readBack, leftOut }
 }

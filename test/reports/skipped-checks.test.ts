@@ -24,7 +24,7 @@ async function recordWith(cluster, reader) {
   mkdirSync(join(folder, 'evidence/n1'), { recursive: true })
   const path = (name) => join(folder, name)
   const store = { path, writeJson: (name, value) => writeFileSync(path(name), JSON.stringify(value)) }
-  await collectEvidence({ nodes: ['n1', 'n2'], saveRaftLogs: async () => ({}), ...cluster }, store, true, 0)
+  await collectEvidence({ nodes: ['n1', 'n2'], saveRaftLogs: async () => ({}), ...cluster }, store, 0)
   const logged = ({ value }) => ({ key: 'q', value: String(value) })
   const inside = insideFacts(folder, { nodes: 2 }, { read: fail, logged, ...reader }, history)
   const facts = { schema: {}, requestedFaults: [], expectsFinalPhase: false, ...inside }

@@ -82,7 +82,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   onStep('collecting evidence')
   // Ordeal kills the servers to copy their Raft logs.
   servers.end()
-  const leftOut = await collectEvidence(cluster, store, true, Number(startNs))
+  const leftOut = await collectEvidence(cluster, store, Number(startNs))
   // The findings quote these logs, and stand without them if they cannot be saved.
   await cluster.saveLogs(store.path('nodes')).catch(() => {})
   conductor.assertNoBreach()

@@ -37,14 +37,13 @@ type About = {
 }
 
 /**
- * Asks the nodes for their states, kills them, and copies their logs into the run's folder. `clientsClosed` is true if
+ * Asks the nodes for their states, kills them, and copies their logs into the run's folder. The clients must be closed, so that
  * no request can still reach the cluster. `startNs` is the run's start on the machine's monotonic clock. Returns a line
  * for each piece of evidence that it could not collect, instead of throwing.
  */
 export async function collectEvidence(
   cluster: AsyncCluster,
   store: RunStore,
-  clientsClosed: boolean,
   startNs: number,
 ): Promise<readonly string[]> {
   const leftOut: string[] = []
@@ -66,7 +65,7 @@ export async function collectEvidence(
   if (trace !== undefined) store.writeText(TRACE, JSON.stringify(since(trace, startNs)))
   if (saveRaftLogs === undefined && stateHashes === undefined) return leftOut
   const about: About = {
-    atRest: clientsClosed && problems !== undefined,
+    atRest: problems !== undefined,
     problems: problems ?? Object.fromEntries(cluster.nodes.map((node) => [node, 'it was not copied'])),
     ...(stateHashes === undefined ? {} : { stateHashes }),
   }
