@@ -67,7 +67,7 @@ function driven(script: () => Script, measurement = IN_FORCE, completions: reado
       for (const complete of open) complete()
     },
     change: () => {},
-    until: () => {},
+    runUntil: () => {},
     host: (record) => new SimHost({ ...runtime.cluster, nowNs: () => time }, record),
     invoke(_, done) {
       asked({ ask: 'invoke' })
