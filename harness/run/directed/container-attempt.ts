@@ -55,10 +55,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   await termWatch?.begin(0)
   const faults = observeFaults(termWatch?.cluster ?? cluster, { store, system: parts.system, monotonicNs: nowNs })
   const runtime = new ContainerRuntime(faults.cluster, nowNs, signal, Number(startNs), copyLogs)
-  const onStep = (text: string) => {
-    store.flush()
-    parts.onStep?.(text)
-  }
+  const onStep = flushingSteps(parts)
   // An attempt in containers cannot be reproduced from a seed, so the seed only has to differ between attempts.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const servers = watchServers({ ...parts, runtime })
@@ -104,6 +101,14 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...script.retrying,
   }
   writeAttempt(store, facts, notes)
+}
+
+/** The history is flushed at each step, so that an attempt which is killed leaves what it had. */
+function flushingSteps({ store, onStep }: ContainerAttemptParts): (text: string) => void {
+  return (text) => {
+    store.flush()
+    onStep?.(text)
+  }
 }
 
 /** A script that gives up may blame something else for what a server's crash has caused. */
