@@ -1,6 +1,7 @@
 /**
  * The gate runs every check and every test of the folder in which it is started (`npm run test:all`). With --remaining, it
- * leaves out what has already passed on this tree, and begins with what failed last (`npm run test:remaining`).
+ * leaves out what has already passed on this tree, and begins with what failed last (`npm run test:remaining`). With
+ * --npm-test, it begins with that command itself, so that CI proves that the README's command works (`.ci/run`).
  */
 import { execFileSync } from 'node:child_process'
 import { constants } from 'node:os'
@@ -13,7 +14,7 @@ import { Steps, type TestFile, VITEST } from './steps.ts'
 
 const USAGE_ERROR = 2
 const args = process.argv.slice(2)
-if (args.some((arg) => arg !== '--remaining')) {
+if (args.some((arg) => arg !== '--remaining' && arg !== '--npm-test')) {
   console.error('The gate takes no files or options. To run some tests, use: npx vitest run FILE')
   process.exit(USAGE_ERROR)
 }
@@ -32,7 +33,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
 
 try {
   const all = { checks: CHECKS, files: listTestFiles() }
-  for (const work of args.length === 0 ? [all] : remainingOf(all)) await runWork(work, new Steps(programs, board))
+  const steps = new Steps(programs, board)
+  const left = args.includes('--npm-test') ? await afterNpmTest(all, steps) : all
+  for (const work of args.includes('--remaining') ? remainingOf(left) : [left]) await runWork(work, steps)
 } catch (error) {
   console.error(error)
   board.count('the gate itself', ONE_FAILURE)
@@ -49,6 +52,13 @@ function listTestFiles(): readonly TestFile[] {
   const json = execFileSync(process.execPath, [VITEST, 'list', '--filesOnly', '--json'], { encoding: 'utf8' })
   const listed: readonly { readonly file: string; readonly projectName: string }[] = JSON.parse(json)
   return listed.map(({ file, projectName }) => ({ name: relative(process.cwd(), file), project: projectName }))
+}
+
+/** Runs `npm test`, and returns all that it has not run. */
+async function afterNpmTest(all: Work, steps: Steps): Promise<Work> {
+  const house = all.files.filter(({ project }) => project === 'house').map(({ name }) => name)
+  const finished = await steps.npmTest([...all.checks, ...house])
+  return only(all, (name) => !finished.has(name))
 }
 
 /** Returns the earlier failures, and then all else that has not passed on this tree. */

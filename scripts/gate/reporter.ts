@@ -18,6 +18,9 @@ export type Message =
   | { readonly type: 'error'; readonly name: string | undefined }
   | { readonly type: 'skipped'; readonly text: string }
 
+/** npm does not pass the gate's channel on, so below `npm test` a message is a line of output that begins with this text. */
+export const MESSAGE_LINE = 'to the gate: '
+
 // biome-ignore lint/style/noDefaultExport: vitest loads a reporter of one's own by its default export.
 export default class GateReporter implements Reporter {
   #vitest: Vitest | undefined
@@ -61,5 +64,8 @@ export default class GateReporter implements Reporter {
 }
 
 function send(message: Message): Promise<unknown> {
-  return new Promise((sent) => process.send?.(message, sent))
+  return new Promise((sent) => {
+    if (process.send) process.send(message, sent)
+    else process.stdout.write(`${MESSAGE_LINE}${JSON.stringify(message)}\n`, sent)
+  })
 }

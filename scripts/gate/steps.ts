@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { MAX_WORKERS } from '../../test/support/vitest-settings.ts'
 import type { ProgramOptions, Programs } from './programs.ts'
-import type { Message } from './reporter.ts'
+import { MESSAGE_LINE, type Message } from './reporter.ts'
 import { NO_TESTS, ONE_FAILURE, type Scoreboard } from './scoreboard.ts'
 
 export type TestFile = { readonly name: string; readonly project: string }
@@ -23,6 +23,33 @@ export class Steps {
   async script(name: string): Promise<void> {
     const isOk = await this.#timed(name, 'npm', ['run', '--silent', name])
     if (isOk !== undefined) this.#board.count(name, isOk ? NO_TESTS : ONE_FAILURE)
+  }
+
+  /**
+   * Runs `npm test` as the README says, and returns the names of what has got a result. `checked` are the checks and
+   * files of `npm run check`, which comes first and reports only its sum.
+   */
+  async npmTest(checked: readonly string[]): Promise<ReadonlySet<string>> {
+    const title = 'npm test'
+    const finished = new Set<string>()
+    const onLine = (line: string): void => {
+      const [text = '', json] = line.split(MESSAGE_LINE)
+      if (json === undefined || text !== '') console.log(text)
+      if (this.#programs.isInterrupted) return
+      const [, passed] = /^(\d+) passed, 0 failed$/.exec(text) ?? []
+      if (passed !== undefined && finished.size === 0) {
+        this.#board.count(title, { ...NO_TESTS, passed: Number(passed) })
+        for (const name of checked) this.#board.count(name, NO_TESTS)
+        for (const name of checked) finished.add(name)
+      }
+      if (json === undefined) return
+      const message: Message = JSON.parse(json)
+      if (message.type === 'file') finished.add(message.name)
+      this.#take(message, title)
+    }
+    const isOk = await this.#timed(title, 'npm', ['test', '--', ...REPORTERS], { onLine })
+    if (isOk === false && this.#board.failures.length === 0) this.#board.count(title, ONE_FAILURE)
+    return finished
   }
 
   async installTools(): Promise<void> {

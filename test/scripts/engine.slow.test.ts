@@ -389,7 +389,7 @@ describe('ORDEAL_HOST_CHANGES', () => {
     )
     expect((await machine.run(env, [join(machine.root, 'bin/bash'), join(ROOT, '.ci/run')])).exitCode).toBe(0)
     expect(machine.calls().slice(-2)).toEqual(
-      ['pretest:all', 'test:all'].map((script) => `npm run --silent ${script} ${value}`),
+      ['pretest:all', 'test:all -- --npm-test'].map((script) => `npm run --silent ${script} ${value}`),
     )
     expect(machine.calls().some((call) => call.startsWith('apt-get'))).toBe(value === 'yes' && process.getuid?.() === 0)
   })

@@ -5,6 +5,7 @@ import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import { Results } from '../../../scripts/gate/results.ts'
+import { VITEST } from '../../../scripts/gate/steps.ts'
 import { LINUX, needs, tools } from '../../support/prerequisites.ts'
 import { processIdsIn } from '../../support/process-ids.ts'
 import { ROOT } from '../../support/source-files.ts'
@@ -27,6 +28,10 @@ it('works', async ({ skip }) => {
 function projectWith(...tiers) {
   const projects = tiers.map((name) => ({ test: { name, include: [`${name}.test.js`] } }))
   const scripts = CHECKS.map((name) => [name, `echo ${name} >>ignored/ran && test ! -e ignored/${name}`])
+  scripts.push([
+    'test',
+    `npm run --silent check:types && echo 5 passed, 0 failed && node ${VITEST} run --project quick`,
+  ])
   const { root, write } = cloneWith({
     'package.json': JSON.stringify({ type: 'module', scripts: Object.fromEntries(scripts) }),
     'vitest.config.js': `export default ${JSON.stringify({ test: { cache: false, projects } })}`,
@@ -65,6 +70,19 @@ function projectWith(...tiers) {
 const isRunning = (pid) => existsSync(`/proc/${pid}`) && !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
 
 describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
+  it('begins with `npm test` in CI, and repeats nothing that it has run', async () => {
+    const { exitCode, output, last, ran } = await projectWith('house', 'quick', 'slow').gate('--npm-test')
+    expect([exitCode, last, ran], output).toEqual([0, '7 passed, 0 failed', ['check:types', 'quick', 'slow']])
+    expect(output).toMatch(/ s {2}quick\.test\.js\n/)
+  })
+
+  it('fails if `npm test` fails before its tests, and still runs them', async () => {
+    const { gate, plant } = projectWith('quick')
+    plant('check:types')
+    const { exitCode, ran } = await gate('--npm-test')
+    expect([exitCode, ran.at(-1)]).toEqual([1, 'quick'])
+  })
+
   it('runs every tier, the background at a low priority, and ends with the times and the counts', async () => {
     const tiers = ['house', 'images', 'quick', 'slow', 'slow-background', 'real-runs', 'containers']
     const { gate, plant, read } = projectWith(...tiers)
