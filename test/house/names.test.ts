@@ -2,9 +2,6 @@
 import { describe, expect, it } from 'vitest'
 import { sourceFiles } from '../support/source-files.ts'
 
-/** Rename one of the two declarations rather than add a name here. */
-const DECLARED_TWICE = ['Closing', 'ServiceWatch']
-
 /** These are packages of their own, whose names are public. */
 const PACKAGES = /^checkers\/(porcupine|isolation)-ts\//
 const DECLARATION = /^export (?:abstract )?(?:class|interface|type) (\w+)/gm
@@ -21,8 +18,7 @@ function repeatedNames(files) {
 describe('the name of an exported class or type', () => {
   it('is declared only once in the source', () => {
     const files = sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
-    const repeated = repeatedNames(files.filter(({ path }) => !PACKAGES.test(path)))
-    expect(repeated.filter(({ name, paths }) => paths.length > 2 || !DECLARED_TWICE.includes(name))).toEqual([])
+    expect(repeatedNames(files.filter(({ path }) => !PACKAGES.test(path)))).toEqual([])
   })
 
   it('counts as repeated if two files declare it, but not if one only passes it on or keeps it to itself', () => {
