@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { describe, expect, it, vi } from 'vitest'
 import { Results } from '../../../scripts/gate/results.ts'
 import { VITEST } from '../../../scripts/gate/steps.ts'
@@ -49,7 +50,7 @@ function projectWith(...tiers) {
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text))
     const ended = new Promise((closed) => child.on('close', closed)).then((exitCode) => ({
       exitCode,
-      output,
+      output: stripVTControlCharacters(output),
       last: output.trimEnd().split('\n').at(-1),
       ran: read('ran').split('\n').filter(Boolean),
     }))
