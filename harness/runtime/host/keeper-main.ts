@@ -2,6 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { sleep } from '../../contracts/until.ts'
+import { unlessThrown } from '../../core/unless-thrown.ts'
 import type { Kept, Order } from './keeper.ts'
 import { endTree, haveEnded, killByEnvironment } from './process-tree.ts'
 
@@ -10,7 +11,8 @@ const STARTING_MS = 100
 
 const kept = new Map<number, Kept>()
 for await (const line of createInterface({ input: process.stdin })) {
-  const order = orderIn(line)
+  // Ordeal's death may cut its last line short.
+  const order = unlessThrown((): Order => JSON.parse(line), undefined)
   if (order === undefined) continue
   if ('keep' in order) kept.set(order.id, order.keep)
   else if ('release' in order) kept.delete(order.release)
@@ -19,15 +21,6 @@ for await (const line of createInterface({ input: process.stdin })) {
 await end([...kept.values()])
 const marked = [...kept.values()].flatMap(({ mark }) => (mark === undefined ? [] : { mark }))
 if (marked.length > 0) await sleep(STARTING_MS).then(() => end(marked))
-
-/** Ordeal's death may cut its last line short. */
-function orderIn(line: string): Order | undefined {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
-}
 
 async function end(all: readonly Kept[]): Promise<void> {
   await Promise.allSettled(all.map(endLeader))
