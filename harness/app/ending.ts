@@ -14,7 +14,7 @@ const RETRIES = { withinMs: 60_000, everyMs: 2_000 }
 export async function endService(service: ServiceTest, afterId: number, works: boolean): Promise<Leftovers> {
   const { app, feed, forbidsDuplicates, signal } = service
   const { instances } = app
-  // If every input has its result and may have more, nothing that the brokers still have could change the verdict.
+  // If no result is missing and duplicates are allowed, the messages that the brokers still have cannot change the verdict.
   const isDecided = () => !forbidsDuplicates && feed.ledger.missingBetween(afterId).length === 0
   const isIdle = works && (await awaitQuiet(service, isDecided))
   await Promise.all(instances.map((each) => (works ? each.shutDown() : each.kill())))

@@ -16,9 +16,9 @@ const SAVE_AFTER_MS = 5_000
 export class Results {
   readonly #folder: string
   readonly #tree: Tree | undefined
-  /** This map has the newest state of each name on this tree, from before this run. */
+  /** This map has the last result that earlier runs stored for each check and test file on this tree. */
   readonly #here = new Map<string, State>()
-  /** This map has the newest state of each name on any tree, from before this run. */
+  /** This map has the same for all trees. */
   readonly #anywhere = new Map<string, State>()
   #unsaved: string[] = []
   #timer: NodeJS.Timeout | undefined

@@ -63,7 +63,7 @@ export async function* simulatedForms(
       while (results.length < repeat) {
         const { done, value: result } = await later.next()
         if (done === true) return
-        // Misses must not crowd out the attempt that the report has to show.
+        // The report shows the worst attempt, so that one is kept even if attempts that missed their situation have filled the list.
         const isWorst = result.verdict !== 'valid' && results.every((earlier) => gravityOf(earlier) < gravityOf(result))
         if (isWorst || ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX))
           kept.push(keepAttempt({ ...each, spec: nthAttempt(each.spec, results.length) }, out, observer).tries)

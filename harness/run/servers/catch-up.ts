@@ -1,4 +1,4 @@
-/** The task that waits, after the last fault, until every replica has what the others had when the wait began. */
+/** After the last fault, this task waits until every replica has what the others had when the wait began. */
 import type { Answer, Task } from '../../conductor/ask.ts'
 import type { Replica } from '../../contracts/replica.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'

@@ -146,7 +146,7 @@ describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
     expect(output).toContain("no place for the project 'other'")
   })
 
-  it.each(['SIGINT', 'SIGKILL'])('ends its tests at %s, and later goes on where it stopped', async (signal) => {
+  it.each(['SIGINT', 'SIGKILL'])('ends its tests at %s, and later continues where it stopped', async (signal) => {
     const { root, gate, start, plant, mend } = projectWith('quick', 'slow')
     plant('slow', "writeFileSync('ignored/pid', process.pid + '\\n'); new Promise(() => {})")
     const { child, ended } = start()

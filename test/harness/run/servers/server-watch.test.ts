@@ -35,7 +35,7 @@ const STEPS = {
 }
 
 /** Tells the watch a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
-function told(story, { scenario = {}, system = {}, event = {} } = {}) {
+function watchAfter(story, { scenario = {}, system = {}, event = {} } = {}) {
   const log = new ServerWatch({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], true)
   const [watchers, tasks] = [{}, []]
   let nowNs = 0
@@ -64,7 +64,7 @@ function told(story, { scenario = {}, system = {}, event = {} } = {}) {
 }
 
 const causes = (story, options) =>
-  told(story, options)
+  watchAfter(story, options)
     .end()
     .map(({ cause }) => cause ?? '?')
     .join(' ')
@@ -150,18 +150,18 @@ describe('the findings on servers', () => {
   const doubts = (watch, logs) => watch.findings(logs, liveness).results.flatMap((result) => result.doubts)
 
   it('have the restart of a stuck server, with its last lines', () => {
-    const log = told('LATER kill[EXIT] start[UP]', { event: { ending: { lines: ['alarm'] } } })
+    const log = watchAfter('LATER kill[EXIT] start[UP]', { event: { ending: { lines: ['alarm'] } } })
     expect(doubts(log)).toMatchObject([{ code: 'needed-restart', log: { node: 'n1', lines: ['alarm'] } }])
   })
 
   it('do not call a dead server stuck', () => {
-    expect(doubts(told('EXIT LATER kill start[UP]'))).toMatchObject([{ code: 'unexpected-exit' }])
-    const excused = told('flip EXIT LATER kill start[UP]').findings(undefined, liveness)
+    expect(doubts(watchAfter('EXIT LATER kill start[UP]'))).toMatchObject([{ code: 'unexpected-exit' }])
+    const excused = watchAfter('flip EXIT LATER kill start[UP]').findings(undefined, liveness)
     expect(excused).toEqual({ results: [], exits: [{ node: 'n1', timeNs: 2e9, excuse: 'data' }], notChecked: [] })
   })
 
   it('say if exits could not be seen', () => {
-    const log = told('kill', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })
+    const log = watchAfter('kill', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })
     expect(log.findings().notChecked).toEqual([expect.stringContaining('exited')])
   })
 
@@ -171,7 +171,7 @@ describe('the findings on servers', () => {
     const life = at(2_000, 'serving') + at(3_000, 'panic: bad index') + at(3_000, 'goroutine 7 [select]:', 3_000)
     mkdirSync(join(folder, 'n1'))
     writeFileSync(join(folder, 'n1/server.log'), at(0, 'earlier', 50_000) + life + at(4_000, 'later', 50_000))
-    const log = told('EXIT', { event: { ending: { stamps: { fromMs: 1_000, toMs: 3_000.5 } } } })
+    const log = watchAfter('EXIT', { event: { ending: { stamps: { fromMs: 1_000, toMs: 3_000.5 } } } })
     expect(doubts(log, folder)[0].log.lines).toEqual(['serving', 'panic: bad index'])
   })
 })
