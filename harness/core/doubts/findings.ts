@@ -3,8 +3,14 @@ import type { Reasons } from './reason.ts'
 
 export const FINDINGS = {
   'not-recovered': {
-    meaning: 'After the last fault, the system did not again serve what it had served before the first one.',
+    meaning: 'After the last fault, the system did not come back, or no node served some kind of request.',
     remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
+    isFinding: true,
+  },
+  degraded: {
+    meaning: 'The system served at the end, but through fewer nodes or with more failures than at first.',
+    remedy:
+      "Look for the cause in the servers' logs. If the system limits its rate, give a lower --rate. If it behaves so by design, list `degraded` under `known` in a suite.",
     isFinding: true,
   },
   'client-not-recovered': {
