@@ -9,6 +9,8 @@ import type { Observer } from '../execute/observer.ts'
 
 /** Many cells and seeds share one `known`, so each name is reported once. */
 const warned = new Set<string>()
+const NARROWER =
+  "warning: known lists 'not-recovered', which also accepts a system that serves nothing. To accept only one that serves less than at first, list 'degraded'."
 
 /** `ofRun` has the names that only a finished run shows, such as those of a scenario's facts. */
 export function warnOfUnknownNames(
@@ -17,6 +19,10 @@ export function warnOfUnknownNames(
   { onMessage }: Observer,
 ): void {
   if (known === undefined) return
+  if ('not-recovered' in known && ofRun.includes('degraded') && !warned.has(NARROWER)) {
+    warned.add(NARROWER)
+    onMessage?.(NARROWER)
+  }
   const names = [
     ...ANOMALY_NAMES,
     ...ANOMALY_GROUPS.keys(),

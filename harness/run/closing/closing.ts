@@ -106,7 +106,8 @@ export class ClosingPhase {
     yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
     this.#failure = this.#recovery.failure(endNs)
-    if (this.#failure === undefined) {
+    // A degraded system still serves, and a suite may accept it, so it must pass the later steps too.
+    if (this.#failure?.code !== 'not-recovered') {
       this.#served = { fromNs: beganNs, toNs: endNs }
       this.#notChecked = this.#recovery.notChecked
     }
@@ -123,7 +124,8 @@ export class ClosingPhase {
   }
 
   conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
-    const failure = this.#served ? this.#reads.silence(this.#recovery.readers.demand) : this.#failure
+    const silence = this.#served && this.#reads.silence(this.#recovery.readers.demand)
+    const failure = silence?.code === 'not-recovered' ? silence : (this.#failure ?? silence)
     const doubts = [failure, this.#reads.doubt, this.#recovery.untested].filter((doubt) => doubt !== undefined)
     return {
       record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },

@@ -73,7 +73,8 @@ export class ReadWatch {
   silence(demand: number): Doubt | undefined {
     const silent = [...this.#failures].flatMap(([node, failures]) => (failures >= SILENT_AFTER ? node : [])).sort()
     if (silent.length === 0 || this.#failures.size - silent.length >= demand || this.doubt) return undefined
-    return because('not-recovered', `${listed(silent)} served none of the final reads`)
+    const code = [...this.#failures.values()].includes(0) ? 'degraded' : 'not-recovered'
+    return because(code, `${listed(silent)} served none of the final reads`)
   }
 
   /** A consumer has a position, so the worker that last read the key continues. */
@@ -104,5 +105,5 @@ function doubtAbout(reading: Reading, serving: readonly string[], waitedNs: numb
       `${listed(odd)} still differed from ${listed(others.flat())} on ${key} after ${wait}`,
     )
   const silent = serving.filter((node) => !reading.answers.has(node))
-  return because('not-recovered', `${listed(silent)} answered no final read of ${key}, even after ${wait}`)
+  return because('degraded', `${listed(silent)} answered no final read of ${key}, even after ${wait}`)
 }

@@ -71,9 +71,10 @@ export class RecoveryWatch {
     })
   }
 
-  /** True if a node that should serve is known not to. */
+  /** True if a node that should serve is known not to. A short last round cannot tell a system that has just stopped from one that pauses. */
   get hasRefusals(): boolean {
-    return this.#demanded.some((kind) => this.#isRefused(kind))
+    const refused = this.#demanded.filter((kind) => this.#isRefused(kind))
+    return refused.length > 0 && !refused.some(({ hasJustStopped }) => hasJustStopped)
   }
 
   /** The nodes that serve reads now, and how many should. */
@@ -85,12 +86,13 @@ export class RecoveryWatch {
 
   /** Returns the plainest sign that the system does not work at the end of the last round. Further signs mostly follow from it. */
   failure(endNs: number): Doubt | undefined {
-    const refused = this.#demanded.find((kind) => this.#isRefused(kind))
+    const stopped = this.#demanded.find(({ hasStopped }) => hasStopped)
+    const refused = stopped ?? this.#demanded.find((kind) => this.#isRefused(kind))
     const kind = refused ?? this.#demanded.find(({ rise }) => rise?.isCertain)
     if (kind === undefined) return undefined
     const lastError = kind.lastErrorOn(refused ? kind.refusing : kind.serving)?.message
     const sentence = refused ? this.#refusal(kind, endNs) : riseOf(kind)
-    return { code: 'not-recovered', sentence, ...(lastError && { lastError }) }
+    return { code: stopped ? 'not-recovered' : 'degraded', sentence, ...(lastError && { lastError }) }
   }
 
   /** Writes that work only in the closing phase must not make up for a main phase that tested none. */

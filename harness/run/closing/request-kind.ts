@@ -32,6 +32,9 @@ export class RequestKind {
   readonly #now = new Map<string, Standing>()
   readonly #allRounds = sum([])
   #servedInRow = Infinity
+  /** The number of requests in the rounds since any node last served one. */
+  #inVainInRow = 0
+  #lastServedRound = -Infinity
   /** For each error code, the number of requests that had been served when it first came. */
   readonly #servedBefore = new Map<string | undefined, number>()
   /** The error code of each node's last failure, and the codes after which a node has served again. */
@@ -69,6 +72,8 @@ export class RequestKind {
     standing[outcome] += 1
     this.#allRounds[outcome] += 1
     standing.inVain = outcome === 'served' ? 0 : standing.inVain + 1
+    this.#inVainInRow = outcome === 'served' ? 0 : this.#inVainInRow + 1
+    if (outcome === 'served') this.#lastServedRound = round
     if (outcome === 'served') standing.hasServed = true
     if (outcome === 'failed') standing.error = error
     this.#now.set(node, standing)
@@ -99,6 +104,18 @@ export class RequestKind {
       ({ served, failed, inVain, hasServed, error }) =>
         served === 0 && (inVain >= IN_VAIN || (failed > 0 && !hasServed && !isUsual(error?.code))),
     )
+  }
+
+  /** True if nobody serves this kind. If an earlier round was served, a few failures of a rare kind do not show that. */
+  get hasStopped(): boolean {
+    const isCertain = this.#allRounds.served === 0 || this.#inVainInRow >= IN_VAIN
+    return this.serving.length === 0 && this.refusing.length > 0 && isCertain
+  }
+
+  /** True if nobody served this kind in its latest round, but somebody did in the round before. */
+  get hasJustStopped(): boolean {
+    const latest = Math.max(...[...this.#now.values()].map(({ round }) => round))
+    return this.serving.length === 0 && this.#lastServedRound === latest - 1
   }
 
   /** True for a rare kind that never failed at first, and has failed lately. */

@@ -32,6 +32,7 @@ const RESULTS = {
   staleOrLost: { ...found({ name: 'stale-read' }), ...doubting(LOSS_UNDECIDED) },
   dead: undecided('recovery', DEAD),
   deadAndUnread: undecided('recovery', DEAD, because('loss-undecided', 'no queue was drained')),
+  degraded: undecided('recovery', because('degraded', 'n2 took no write')),
   behind: undecided('recovery', because('replica-behind', 'n3 is behind')),
 }
 const KNOWN = { 'stale-read': 'see https://bugs.example/a_b.' }
@@ -53,6 +54,10 @@ const listing = (names) => Object.fromEntries(names.split(' ').map((name) => [na
 describe('a finding', () => {
   it.each([
     ['dead valid', 'not-recovered', 'passed'],
+    ['degraded', 'degraded', 'passed'],
+    ['degraded', 'not-recovered', 'passed'],
+    ['dead', 'degraded', 'unknown'],
+    ['degraded dead', 'degraded', 'unknown'],
     ['outage dead', 'long-outage not-recovered', 'passed'],
     ['outage dead', 'long-outage', 'unknown'],
     ['outage dead', 'not-recovered', 'failed'],
@@ -69,6 +74,8 @@ describe('a finding', () => {
     ['outage dead', 'outage', 'failed'],
     ['stale behind', 'stale dead', 'failed'],
     ['outage dead', 'outage dead', 'passed'],
+    ['outage degraded', 'outage dead', 'passed'],
+    ['outage dead', 'outage degraded', 'failed'],
     ['outage dead open', 'outage dead', 'unknown'],
     ['dead', 'dead', 'unknown'],
   ])('in the results "%s", with the baseline "%s", gives the status %s', (names, before, status) =>
@@ -97,6 +104,23 @@ describe('a finding', () => {
   ])('leaves the count of losses exact only if no other doubt remains (%s)', (name, isExact) => {
     const results = [{ ...RESULTS.valid, totals: { acknowledged: 5, lost: 0 } }, RESULTS[name]]
     expect(totalsOf({ verdict: 'unknown', results, counts: { byFunction: {} } }).lost).toEqual({ count: 0, isExact })
+  })
+
+  it('suggests `degraded` once where `not-recovered` accepts more than a run needs', () => {
+    const warnings = []
+    for (const code of ['not-recovered', 'degraded', 'degraded'])
+      warnOfUnknownNames(listing('not-recovered'), [code], { onMessage: (text) => warnings.push([code, text]) })
+    expect(warnings).toEqual([['degraded', expect.stringContaining("list 'degraded'")]])
+  })
+
+  it.each([
+    ['degraded', 'not-recovered', 'passed'],
+    ['degraded', 'degraded', 'passed'],
+    ['dead', 'degraded', 'unknown'],
+  ])('in the result "%s", with "%s" expected, gives the status %s', (name, code, status) => {
+    const given = { verdict: 'unknown', figures: {}, records: [{ verdict: 'unknown', results: [RESULTS[name]] }] }
+    const asked = { expected: expectationOf(`unknown:${code}`) }
+    expect(judgedRun(given, asked, () => ({ cause: '', witness: '' })).status).toBe(status)
   })
 
   it('can be expected by its code', () => {

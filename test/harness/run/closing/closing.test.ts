@@ -29,7 +29,7 @@ describe.each([
 
   it('does not take a node that broke before the first fault for a deposed leader', async () => {
     const refuses = ({ isWrite, node }) => isWrite && node === 'n2'
-    expect(await run('list', { fromMs: 500, refuses })).toMatchObject(unknown('not-recovered', /^n2 took no write/))
+    expect(await run('list', { fromMs: 500, refuses })).toMatchObject(unknown('degraded', /^n2 took no write/))
   })
 
   it('accepts a system that comes back just before the patience ends', async () => {
@@ -55,7 +55,21 @@ describe.each([
 
   it('demands that failures are about as rare as at first', async () => {
     const outcome = await run('set', { refuses: (call) => call.isWrite && isAmong(0.4, call) })
-    expect(outcome).toMatchObject(unknown('not-recovered', /'append' requests still failed .* with 0 of \d+ at first$/))
+    expect(outcome).toMatchObject(unknown('degraded', /'append' requests still failed .* with 0 of \d+ at first$/))
+  })
+
+  it('reports a kind that nobody serves before one that fewer nodes serve', async () => {
+    for (const stopped of ['write', 'cas']) {
+      const refuses = ({ f, node, isWrite }) => f === stopped || (isWrite && node === 'n2')
+      expect((await run('register', { refuses })).codes).toEqual(['not-recovered'])
+    }
+  })
+
+  it('does not take a pause at the end of the patience for a stoppage', async () => {
+    const pauses = (nowMs) => nowMs > END_MS && (nowMs - END_MS) % 2_000 > 200
+    const refuses = ({ isWrite, node, nowMs }) => isWrite && (node === 'n2' || pauses(nowMs))
+    for (const recoveryTime of ['3s', '3500ms', '5s', '5500ms'])
+      expect((await run('set', { refuses }, { recoveryTime })).codes).toEqual(['degraded'])
   })
 
   it('demands a write and a read if nothing preceded the first fault', async () => {
@@ -68,7 +82,7 @@ describe.each([
   it('notices a node that breaks without a fault', async () => {
     const refuses = ({ isWrite, node }) => isWrite && node === 'n2'
     const outcome = await run('list', { fromMs: 4_000, refuses }, { nemesis: 'none', time: '8s' })
-    expect(outcome).toMatchObject(unknown('not-recovered', /^n2 took no write for .* with no fault in force$/))
+    expect(outcome).toMatchObject(unknown('degraded', /^n2 took no write for .* with no fault in force$/))
   })
 
   it('waits for as long as --recovery-time says', async () => {

@@ -16,9 +16,15 @@ const failures = (count) => Array(count).fill('fail')
 describe('a node that fails its final reads', () => {
   it('is reported after five failures', () => {
     expect(silenceAfter(failures(5), 3)).toEqual({
-      code: 'not-recovered',
+      code: 'degraded',
       sentence: 'n2 served none of the final reads',
     })
+  })
+
+  it('shows a system that has not recovered if no other node answered', () => {
+    const watch = new ReadWatch({}, NODES)
+    for (const type of failures(5)) watch.note({ type, f: 'read', node: 'n2' }, 1)
+    expect(watch.silence(3)).toMatchObject({ code: 'not-recovered' })
   })
 
   it.each([

@@ -1,5 +1,6 @@
 /** Runs every workload on stores that fall sick at a restart, and on correct stores that only look sick. */
 import { describe, expect, it } from 'vitest'
+import { isFinding } from '../../../../harness/core/doubts/doubt.ts'
 import { WORKLOADS } from '../../../../harness/workloads/index.ts'
 import { downFor, isAmong, readOnly } from '../../../support/sick-store/behaviours.ts'
 import { MODELS } from '../../../support/sick-store/models.ts'
@@ -29,9 +30,10 @@ describe.each(NAMES)('the workload %s', (name) => {
 
   it('does not pass if one node stays read-only', async () => {
     // In an election only the leader writes, which is n1.
-    const sick = name === 'leadership' ? 'n1' : 'n2'
+    const [sick, code] = name === 'leadership' ? ['n1', 'not-recovered'] : ['n2', 'degraded']
     const refuses = ({ node, isWrite }) => isWrite && node === sick
-    expect(await run(name, { refuses }, { recoveryTime: '2s' })).toMatchObject(NOT_RECOVERED)
+    const { verdict, doubts } = await run(name, { refuses }, { recoveryTime: '2s' })
+    expect([verdict, ...doubts.filter(isFinding).map((doubt) => doubt.code)]).toEqual(['unknown', code])
   })
 
   it('passes if a fifth of the writes have always failed', async () => {
