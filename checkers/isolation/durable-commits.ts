@@ -107,7 +107,9 @@ function transactionsIn(history: History): readonly LedgerTxn[] {
 function fatesOf(history: History, transactions: readonly LedgerTxn[], run: RunFacts): readonly Fate[] {
   const { process } = history.columns
   const marks = [...history.indexes().filter((index) => process[index] === NEMESIS)].map((index) => history.op(index))
-  const healedAt = marks.find((op) => isPhaseOp(op) && op.value.phase !== 'main')?.index ?? Infinity
+  // A node that ordeal has made the leader speaks for the whole cluster, whatever the others showed before.
+  const turn = marks.findLast((op) => isPhaseOp(op) && op.value.leader !== undefined)
+  const healedAt = (turn ?? marks.find((op) => isPhaseOp(op) && op.value.phase !== 'main'))?.index ?? Infinity
   const firstFault = marks.find(isFaultOp)?.index ?? Infinity
   const final = finalPhaseStart(history) ?? Infinity
   // The writes among the final reads only move snapshots on, and nobody reads them.
@@ -134,7 +136,9 @@ function fatesOf(history: History, transactions: readonly LedgerTxn[], run: RunF
         return [{ ...fate, state: 'kept' }]
       // A node that is gone may still hold the commits that it acknowledged.
       const mayBeElsewhere =
-        (last.size < atFirst.size || atFirst.size === 0) && committed.some(({ node }) => !last.has(node))
+        turn === undefined &&
+        (last.size < atFirst.size || atFirst.size === 0) &&
+        committed.some(({ node }) => !last.has(node))
       const missing =
         fate.unreadAt.length > 0 || mayBeElsewhere ? undefined : missingEverywhere(writes, lacking, mayErase)
       return [missing === undefined ? { ...fate, state: 'undecided' } : { ...fate, state: 'lost', missing }]

@@ -167,6 +167,11 @@ export class Conductor {
     const { worker, value } = request
     const place = this.#free.indexOf(worker)
     if (place === -1) throw this.#generatorBreach(request, `worker ${worker} is not free`)
+    if (worker === 'nemesis' && request.f === 'phase') {
+      // The epilogue learns only as it runs how many final phases it has, so it marks them itself.
+      this.#record<PhaseOp>({ process: 'nemesis', type: 'info', f: 'phase', value: value as PhaseOp['value'] })
+      return
+    }
     this.#free = this.#free.toSpliced(place, 1)
     if (worker === 'nemesis') {
       const action = nemesisAction(request)
@@ -378,11 +383,11 @@ function generatorError(error: unknown): HarnessError {
 
 /**
  * Returns the nemesis action for a request, or undefined if the request is invalid. Valid requests are { f: 'apply' |
- * 'heal', value: fault id } and { f: 'heal-all' | 'recover' | 'catch-up', value: null }.
+ * 'heal', value: fault id } and { f: 'heal-all' | 'recover' | 'catch-up' | 'turn', value: null }.
  */
 function nemesisAction(request: OpRequest): NemesisAction | undefined {
   const { f, value } = request
   if ((f === 'apply' || f === 'heal') && typeof value === 'number') return { do: f, fault: value }
-  if (f === 'heal-all' || f === 'recover' || f === 'catch-up') return { do: f }
+  if (f === 'heal-all' || f === 'recover' || f === 'catch-up' || f === 'turn') return { do: f }
   return undefined
 }

@@ -49,6 +49,8 @@ export type NemesisOptions = {
   readonly recoveryMs?: number | undefined
   /** Returns the task of the action `catch-up`. */
   readonly awaitReplicas?: () => Task
+  /** Returns the task of the action `turn`. */
+  readonly turn?: () => Task | undefined
 }
 
 type Active = InForce & Holder & { readonly label: FaultLabel; readonly touched: readonly string[]; isHealing?: true }
@@ -112,11 +114,12 @@ export class Nemesis {
   }
 
   *run(action: NemesisAction): Task {
-    const { recoveryMs, awaitReplicas } = this.#options
+    const { recoveryMs, awaitReplicas, turn } = this.#options
     if (action.do === 'apply') yield* this.#apply(action.fault)
     else if (action.do === 'heal') yield* this.#heal(action.fault)
     else if (action.do === 'heal-all') yield* this.#healAll()
     else if (action.do === 'recover') this.#recovered = yield* recoverySteps(recoveryMs)
+    else if (action.do === 'turn') yield* turn?.() ?? []
     else if (this.notRecovered === undefined && awaitReplicas !== undefined) yield* awaitReplicas()
   }
 

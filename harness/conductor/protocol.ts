@@ -89,7 +89,7 @@ export type Command =
 
 /**
  * An action of the nemesis. `recover` waits a limited time for the system to become available, and restarts stuck nodes
- * (recovery-script.ts). `catch-up` waits for the replicas (catch-up.ts).
+ * (recovery-script.ts). `catch-up` waits for the replicas (catch-up.ts). `turn` is the next step towards another leader (leader-turns.ts).
  */
 export type NemesisAction =
   | { readonly do: 'apply'; readonly fault: number }
@@ -97,6 +97,7 @@ export type NemesisAction =
   | { readonly do: 'heal-all' }
   | { readonly do: 'recover' }
   | { readonly do: 'catch-up' }
+  | { readonly do: 'turn' }
 
 /** The driver must record the ops in this order before it executes any of the commands. */
 export type Reaction = { readonly ops: readonly Op[]; readonly commands: readonly Command[] }

@@ -74,6 +74,13 @@ export type WorkloadClosing = {
   readonly isServed?: { readonly [f: string]: (answer: Json) => boolean }
   /** If set, the final phase times the recovery, so the workload resumes only after it. */
   readonly comesLast?: true
+  /**
+   * Returns a write of the unused `number` to this key, which is an old key of the workload or a new one. With it, the old keys are written
+   * again after the final reads. No checker judges these writes.
+   */
+  readonly writeTo?: (key: string, number: number) => ClientRequest
+  /** If set, the final reads change nothing, so they are repeated while each node leads in turn. That needs `writeTo`. */
+  readonly repeatsReads?: true
 }
 
 export type Workload = {

@@ -10,7 +10,7 @@ import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import { messageOf } from '../core/errors.ts'
-import { beforeClosing, shownHistory } from '../core/history/before-closing.ts'
+import { beforeClosing, beforeEpilogue, shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
@@ -23,6 +23,7 @@ import { successorAt } from '../core/retirement.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { observeCluster } from '../observers/index.ts'
 import type { Observed, ObserverOfClients, RunObserver } from '../observers/run-observer.ts'
+import type { ClosingParts } from './closing/closing.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
@@ -110,8 +111,11 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   signal: 1,
 }
 
+/** A program's own checkers never see the appendix, so it would be useless to make each node lead there. */
+type OwnCheckers = { readonly hasOwnCheckers?: true }
+
 /** The steps of a run get their cluster from the caller, so they need no way to start one. */
-type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts
+type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts & OwnCheckers
 
 /** `beganNs` is the reading of the monotonic clock at `startedAt`. */
 export type BegunRun = StepParts & {
@@ -135,9 +139,13 @@ export async function runScenario(given: RunParts): Promise<RunResult> {
   // A program's own checkers expect a history without the appendix.
   const check: RunParts['check'] = (whole, facts) => {
     const before = beforeClosing(whole)
-    return given.check(before, before === whole ? facts : { ...facts, hasClosingPhase: undefined })
+    return given.check(
+      before,
+      before.length === beforeEpilogue(whole).length ? facts : { ...facts, hasClosingPhase: undefined },
+    )
   }
-  const run = beginRun({ ...given, check, system: given.system ?? knownSystem(given.scenario.system) })
+  const system = given.system ?? knownSystem(given.scenario.system)
+  const run = beginRun({ ...given, check, system, hasOwnCheckers: true })
   let cluster: AsyncCluster | undefined
   let driven: DrivenRun
   let unsaved: readonly string[]
@@ -248,8 +256,20 @@ export type DrivenRun = Actors & {
   readonly lostDisk?: readonly CheckResult[]
 }
 
+function withLeaders<Run extends ActorParts & OwnCheckers>(
+  run: Run,
+  cluster: Pick<AsyncCluster, 'nodes' | 'isLeaderInferred' | 'terms'> & {
+    readonly ports: Pick<AsyncCluster['ports'], 'names'>
+  },
+): Run & Pick<ClosingParts, 'leaders'> {
+  if (run.hasOwnCheckers) return run
+  const { nodes, isLeaderInferred, terms, ports } = cluster
+  const { hasLeader } = run.runtime
+  return { ...run, leaders: { nodes, hasLeader, canCutLinks: ports.names.includes('links'), isLeaderInferred, terms } }
+}
+
 export async function runInSimulator(run: BegunRun, cluster: SimCluster): Promise<DrivenRun> {
-  const actors = createActors(run, cluster.nodes, run.faultSchedule, (op) => run.store.append(op))
+  const actors = createActors(withLeaders(run, cluster), cluster.nodes, run.faultSchedule, (op) => run.store.append(op))
   const driving = driveSim({ ...actors, cluster, deadlineMs: run.scenario.deadlineMs })
   for (;;) {
     const step = driving.next()
@@ -272,7 +292,7 @@ export async function runInSimulator(run: BegunRun, cluster: SimCluster): Promis
  * stop.
  */
 export function repeatInSimulator(run: ScheduleParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
-  const actors = createActors(run, cluster.nodes, scheduleOf(run), append)
+  const actors = createActors(withLeaders(run, cluster), cluster.nodes, scheduleOf(run), append)
   return driveSim({ ...actors, cluster, deadlineMs: run.scenario.deadlineMs })
 }
 
@@ -289,12 +309,13 @@ export async function runOnServers(
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
   const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })
-  const parts = { ...run, drawFor, keptClients: ofClients }
+  const parts = { ...withLeaders(run, driven), drawFor, keptClients: ofClients }
   const actors = createActors(parts, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     if (run.workload.retirement) cluster.followQueue?.(successorAt('k0', op.time, run.workload.retirement))
     for (const observer of observers) observer.onOp?.(op)
-    if (isPhaseOp(op) && op.value.phase !== 'liveness' && op.value.phase !== 'closing') run.onStage?.(op.value.phase)
+    const { phase, leader } = isPhaseOp(op) ? op.value : {}
+    if ((phase === 'main' || phase === 'recovery' || phase === 'final') && leader === undefined) run.onStage?.(phase)
   })
   const failing = new AbortController()
   const flushing = setInterval(() => {

@@ -75,6 +75,8 @@ type OfRunAndCell = {
   readonly maxOutage?: string
   /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s; with --app, the broker's own limit) */
   readonly recoveryTime?: string
+  /** `--skip-leader-turns`: do not make each node lead at the end to read its own replica */
+  readonly skipLeaderTurns?: boolean
   /** `--probes`: measure outages closely with extra requests (default: when --max-outage needs them) */
   readonly probes?: boolean
   /** `--stop-on-violation`: stop a run once linearizability or a Raft monitor fails */

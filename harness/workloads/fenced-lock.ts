@@ -62,7 +62,11 @@ export const fencedLock: Workload = {
     { f: 'acquire', value: 'probe', key: probeKey(number) },
     { f: 'holder', value: null, key: EMPTY_KEY },
   ],
-  closing: { compares: { f: 'holder' } },
+  closing: {
+    compares: { f: 'holder' },
+    writeTo: (key, number) => ({ f: 'acquire', value: `owner-${number}`, key }),
+    repeatsReads: true,
+  },
   checkers: ['linearizability', 'stats'],
   model: 'fenced-lock',
 }

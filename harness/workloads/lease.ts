@@ -45,7 +45,7 @@ export const lease: Workload = {
     { f: 'grant', value: Math.min(...TTLS_MS), key: probeKey(number) },
     { f: 'exists', value: null, key: EMPTY_KEY },
   ],
-  closing: { compares: { f: 'exists' } },
+  closing: { writeTo: (key) => ({ f: 'grant', value: Math.min(...TTLS_MS), key }), compares: { f: 'exists' } },
   checkers: ['lease-expiry', 'stats'],
 }
 

@@ -44,7 +44,10 @@ export const log: Workload = {
       { f: 'send', value: number, key },
       { f: 'poll', value: 'next', key },
     ]),
-  closing: { compares: { f: 'poll', value: 'next', part: (answer) => nextOf(answer) ?? 0 } },
+  closing: {
+    compares: { f: 'poll', value: 'next', part: (answer) => nextOf(answer) ?? 0 },
+    writeTo: (key, value) => ({ f: 'send', value, key }),
+  },
   checkers: ['log', 'stats'],
 }
 

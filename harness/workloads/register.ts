@@ -27,7 +27,7 @@ export const register: Workload = {
     { f: 'read', value: null, key: EMPTY_KEY },
   ],
   cost: { bytesPerOperation: 270, finalShare: 0.007, checkFactor: 2.5, retiresKeys: true },
-  closing: { compares: { f: 'read' } },
+  closing: { compares: { f: 'read' }, writeTo: (key, value) => ({ f: 'write', value, key }), repeatsReads: true },
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],
   model: 'versioned-register',
 }

@@ -30,7 +30,7 @@ export const set: Workload = {
     { f: 'read-list', value: null, key: keyName(0) },
   ],
   cost: { bytesPerOperation: 3_000, finalShare: 0.003, checkFactor: 3, simulatorFactor: 14, retiresKeys: true },
-  closing: { compares: { f: 'read-list' } },
+  closing: { compares: { f: 'read-list' }, writeTo: (key, value) => ({ f: 'append', value, key }), repeatsReads: true },
   checkers: ['set-full', 'stats'],
 }
 

@@ -1,16 +1,42 @@
-/** In a simulated run, and with a user's workload, the closing phase follows the history as an appendix, with final reads of its own. */
+/**
+ * Two phases follow the history as an appendix. In a simulated run, and with a user's workload, one is the closing phase, which has final
+ * reads of its own. The other is the epilogue, in which each node leads in turn, and old keys are written again.
+ */
 import type { CheckResult } from '../verdict.ts'
 import { computedList } from './computed-list.ts'
-import { History, NEMESIS } from './history.ts'
-import { isPhaseOp, type Op } from './op.ts'
+import { History, nemesisOps } from './history.ts'
+import { isPhaseOp, type Op, type PhaseOp } from './op.ts'
 
-/** Returns the history without that appendix, or the same object if it has none. */
+export function beginsAppendix(op: Op): boolean {
+  return isPhaseOp(op) && (op.value.phase === 'closing' || op.value.phase === 'epilogue')
+}
+
+/** Returns the history without its appendix, or the same object if it has none. */
 export function beforeClosing(whole: History): History {
+  return cutAt(whole, phaseMarks(whole).find(beginsAppendix)?.index)
+}
+
+/** Returns the history up to the epilogue. If the op at `index` lies in the epilogue, that op's part of it is kept. */
+export function beforeEpilogue(whole: History, index = -1): History {
+  return cutAt(whole, phaseMarks(whole).find((op) => op.value.phase === 'epilogue' && op.index > index)?.index)
+}
+
+/** Returns the history that a record counts and a report shows. It has only as much of the appendix as its anomalies need. */
+export function shownHistory(whole: History, results: readonly CheckResult[] = []): History {
+  const before = beforeClosing(whole)
+  const ops = results.flatMap(({ anomalies, allowed = [] }) => [...anomalies, ...allowed]).flatMap(({ ops }) => ops)
+  const last = ops.reduce((highest, index) => Math.max(highest, index), -1)
+  return last < before.length ? before : beforeEpilogue(whole, last)
+}
+
+export function phaseMarks(history: History): readonly PhaseOp[] {
+  return [...nemesisOps(history).filter(isPhaseOp)]
+}
+
+function cutAt(whole: History, length: number | undefined): History {
+  if (length === undefined) return whole
   const { columns } = whole
   const { time, process, type, f, key, node, pair, value, error, partLength } = columns
-  const isClosing = (op: Op) => isPhaseOp(op) && op.value.phase === 'closing'
-  const length = process.findLastIndex((each, index) => each === NEMESIS && isClosing(whole.op(index)))
-  if (length === -1) return whole
   // Names are numbered in the order in which they first appear.
   const used = (names: readonly string[], column: Int32Array) =>
     names.slice(0, column.subarray(0, length).reduce((most, each) => Math.max(most, each), -1) + 1)
@@ -24,11 +50,4 @@ export function beforeClosing(whole: History): History {
     keys: used(columns.keys, key),
     nodes: used(columns.nodes, node),
   })
-}
-
-/** Returns the history that a record counts and a report shows. It has the appendix only if an anomaly lies in it. */
-export function shownHistory(whole: History, results: readonly CheckResult[] = []): History {
-  const before = beforeClosing(whole)
-  const anomalies = results.flatMap(({ anomalies, allowed = [] }) => [...anomalies, ...allowed])
-  return anomalies.some(({ ops }) => ops.some((index) => index >= before.length)) ? whole : before
 }

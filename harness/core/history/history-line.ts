@@ -13,7 +13,7 @@ type Fields = { readonly [field: string]: unknown }
 const PROCESS_MAX = 2 ** 31 - 1
 
 const FAULT_PHASES: readonly unknown[] = ['planned', 'applied', 'verified', 'impugned', 'healed', 'skipped']
-const RUN_PHASES: readonly unknown[] = ['main', 'liveness', 'recovery', 'final', 'closing']
+const RUN_PHASES: readonly unknown[] = ['main', 'liveness', 'recovery', 'final', 'closing', 'epilogue']
 
 /** Returns the op of a line. `next` is the expected index, and `timed` is true if the ops of this file have times. */
 export function opOfLine(fields: Fields, line: number, next: number, timed: boolean): Op {

@@ -83,7 +83,8 @@ export type PhaseOp = {
   readonly process: 'nemesis'
   readonly type: 'info'
   readonly f: 'phase'
-  readonly value: { readonly phase: RunPhase }
+  /** Final reads within the epilogue name the node that ordeal has made the `leader` for them. */
+  readonly value: { readonly phase: RunPhase; readonly leader?: string }
 }
 
 /**
@@ -93,8 +94,9 @@ export type PhaseOp = {
  * - `recovery`: all faults are healed, and the workload resumes until the system serves it as at first.
  * - `final`: the clients make their final reads.
  * - `closing` (closing.jsonl only): the workload resumes here instead, and a second final phase may follow.
+ * - `epilogue` (closing.jsonl only): each node leads in turn, with final reads of its own, and then old keys are written again.
  */
-export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing'
+export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing' | 'epilogue'
 
 export type Op = ClientOp | FaultOp | PhaseOp
 

@@ -17,6 +17,7 @@ import { timeLimit } from '../../generator/time-limit.ts'
 import type { ObserverOfClients } from '../../observers/run-observer.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
+import { Epilogue, type LeaderAccess } from './epilogue.ts'
 import { ReadWatch } from './read-watch.ts'
 import { ANY_NODE, RecoveryWatch } from './recovery-watch.ts'
 import type { ResumedLoad } from './resumed-load.ts'
@@ -38,16 +39,18 @@ export type ClosingParts = {
   /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
   readonly isCutShort: () => boolean
   readonly isMember: (node: string) => boolean
+  readonly leaders?: LeaderAccess | undefined
 }
 
 export class ClosingPhase {
   readonly patienceNs: number
   readonly hasUsersWorkload: boolean
+  readonly epilogue: Epilogue | undefined
   readonly #subject: Subject
   readonly #parts: ClosingParts
   readonly #recovery: RecoveryWatch
   readonly #reads: ReadWatch
-  #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' = 'main'
+  #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' | 'epilogue' = 'main'
   /** True once a request has succeeded since the final reads began. */
   #wasAnswered = false
   #ops = 0
@@ -63,11 +66,17 @@ export class ClosingPhase {
     this.#parts = parts
     this.#recovery = new RecoveryWatch(workload, parts.isMember)
     this.#reads = new ReadWatch(workload, system?.followsLeader ? [ANY_NODE] : nodes.slice(0, scenario.concurrency))
+    const writeTo = workload.closing?.writeTo
+    const differs = (read: ClientOp) => this.#reads.differs(read)
+    this.epilogue =
+      writeTo &&
+      new Epilogue(subject, writeTo, { called: nodes, leaders: parts.leaders, patienceNs: this.patienceNs, differs })
   }
 
   /** The caller passes every recorded op. */
   note(op: Op): void {
     this.#ops = op.index + 1
+    this.epilogue?.note(op)
     if (isFaultOp(op)) this.#recovery.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
     else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
@@ -76,6 +85,7 @@ export class ClosingPhase {
   /** The conductor calls this before it asks for the next operation, so that a round is judged with its last answer. */
   readonly onCompletion = (op: ClientOp, worker: number): void => {
     if (isProbe(op.process)) return
+    this.epilogue?.onCompletion(op)
     this.#wasAnswered ||= op.type === 'ok'
     if (this.#stage === 'main' || this.#recovery.round !== undefined) this.#recovery.note(op)
     else if (this.#stage === 'reading') this.#reads.note(op, worker)
@@ -83,6 +93,7 @@ export class ClosingPhase {
 
   /** Says what the phase waits for, for the status line. */
   get awaited(): string | undefined {
+    if (this.#stage === 'epilogue') return this.epilogue?.awaited
     if (this.#stage === 'catching up') return 'the replicas to catch up'
     return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.patienceNs / 1e9} s)` : undefined
   }
@@ -123,14 +134,22 @@ export class ClosingPhase {
     return readNs
   }
 
+  /** A system that does not serve would only fail again. */
+  *runEpilogue(finalReads: () => Generator): Stages {
+    this.#stage = 'epilogue'
+    if (this.#served && !this.#parts.isCutShort()) yield* this.epilogue?.run(finalReads) ?? []
+  }
+
   conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
     const silence = this.#served && this.#reads.silence(this.#recovery.readers.demand)
     const failure = silence?.code === 'not-recovered' ? silence : (this.#failure ?? silence)
-    const doubts = [failure, this.#reads.doubt, this.#recovery.untested].filter((doubt) => doubt !== undefined)
+    const doubts = [failure, this.#reads.doubt, this.epilogue?.doubt, this.#recovery.untested].filter(
+      (doubt) => doubt !== undefined,
+    )
     return {
       record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },
       results: doubts.length === 0 ? [] : [undecided(CLOSING_CHECKER, ...doubts)],
-      notChecked: this.#notChecked,
+      notChecked: [...this.#notChecked, ...(this.epilogue?.notChecked ?? [])],
     }
   }
 

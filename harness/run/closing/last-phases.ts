@@ -1,4 +1,4 @@
-/** Puts the heal, the closing phase and the final reads in order. */
+/** Puts the heal, the closing phase, the final reads and the epilogue in order. */
 import type { Program } from '../../conductor/protocol.ts'
 import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
@@ -49,6 +49,15 @@ export function closingAsAppendix(parts: LastPhaseParts, firstReads: Generator):
     { phase: 'closing', generator: inStages(serve, loading) },
     { phase: 'final', generator: inStages(read, reading) },
   ]
+}
+
+/** `finalReads` must let every worker read. */
+export function epilogueOf(closing: ClosingPhase, finalReads: Generator): Program['phases'] {
+  if (closing.epilogue === undefined) return []
+  const reading = (event: GeneratorEvent) => {
+    finalReads = finalReads.update(event)
+  }
+  return [{ phase: 'epilogue', generator: inStages(() => closing.runEpilogue(() => finalReads), reading) }]
 }
 
 /** `loading` and `reading` pass the run's events on. Each must belong to the last phase that uses its generator. */

@@ -49,6 +49,13 @@ export class ReadWatch {
     this.#readings.set(key, reading)
   }
 
+  /** Returns true if this later read has another answer than all final reads of its key. */
+  differs({ key = '', value }: ClientOp): boolean {
+    const answers = [...(this.#readings.get(key)?.answers.values() ?? [])]
+    const later = checksumOf(this.#workload.closing?.compares?.part?.(value) ?? value)
+    return answers.length > 0 && answers.every(({ checksum }) => checksum !== later)
+  }
+
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
   *complete({ nodes, demand }: RecoveryWatch['readers'], patienceNs: number): Stages {
     let waitedNs = 0

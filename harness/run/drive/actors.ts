@@ -9,7 +9,7 @@ import { WorkWatch } from '../../conductor/plan/work-watch.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
-import { isFaultChange, type Op } from '../../core/history/op.ts'
+import { isFaultChange, isPhaseOp, type Op } from '../../core/history/op.ts'
 import { steeringOf } from '../../core/outages/steering.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
@@ -67,7 +67,7 @@ export type Drive = {
 }
 
 /** Only a run on real servers has these parts. */
-type OnServers = Pick<ClosingParts, 'keptClients'> & {
+type OnServers = Pick<ClosingParts, 'keptClients' | 'leaders'> & {
   readonly drawFor?: DrawFor
   readonly serviceSteps?: ServiceSteps
 }
@@ -86,6 +86,7 @@ export function createActors(
     plans,
     recoveryMs: scenario.recoveryMs,
     awaitReplicas: () => servers.awaitReplicas(conditions.members, scenario.recoveryMs),
+    turn: () => closing.epilogue?.task,
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const progress = new Progress(
@@ -104,6 +105,7 @@ export function createActors(
   const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
   const closing: ClosingPhase = new ClosingPhase(parts, called, {
     keptClients: parts.keptClients,
+    leaders: parts.leaders,
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
     isMember: (node) => conditions.members.includes(node),
@@ -117,6 +119,7 @@ export function createActors(
     for (const op of ops) {
       append(op)
       if (isFaultChange(op)) [changes, changedNs] = [changes + 1, op.time]
+      if (isPhaseOp(op) && op.value.phase === 'epilogue') leaders.end()
       servers.noteOp(op)
       for (const listener of listeners) listener?.note(op)
     }

@@ -75,7 +75,7 @@ export class ConditionLog {
   }
 
   conclude(leaders: LeaderLog, endNs: number, exits: Conditions['exits'] = []): Conditions {
-    const changes = this.#changes.toSorted((a, b) => a.timeNs - b.timeNs)
+    const changes = this.#changes.filter(({ timeNs }) => timeNs <= endNs).sort((a, b) => a.timeNs - b.timeNs)
     const harms = new Map<string, Harm>()
     const majorities: Majority[] = [{ timeNs: 0, nodes: this.#nodes }]
     const notLeading: (Period & { node: string })[] = []

@@ -12,15 +12,21 @@ export class LeaderLog {
   readonly #changes: { readonly timeNs: number; readonly leader: string }[] = []
   readonly #samples = new Map<string, number[]>()
   #lastSeenNs = -1
+  #hasEnded = false
 
   /** Records one sample. A sample without a known leader does not count as a change. */
   note(timeNs: number, leader: string | undefined): void {
-    if (leader === undefined) return
+    if (leader === undefined || this.#hasEnded) return
     this.#lastSeenNs = timeNs
     if (!this.#samples.has(leader)) this.#samples.set(leader, [])
     this.#samples.get(leader)?.push(timeNs)
     if (leader === this.#changes.at(-1)?.leader) return
     if (this.#changes.length < CHANGES_KEPT) this.#changes.push({ timeNs, leader })
+  }
+
+  /** Ignores all later samples, because the elections of the epilogue are no failovers. */
+  end(): void {
+    this.#hasEnded = true
   }
 
   /** Returns the latest leader if it was seen after this time. */

@@ -23,7 +23,7 @@ import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
 import type { ClosingPhase } from '../closing/closing.ts'
-import { closingAsAppendix, closingBeforeReads } from '../closing/last-phases.ts'
+import { closingAsAppendix, closingBeforeReads, epilogueOf } from '../closing/last-phases.ts'
 import { ResumedLoad } from '../closing/resumed-load.ts'
 import { single } from '../closing/stages.ts'
 import { electionOf } from '../judge/election-of.ts'
@@ -89,9 +89,10 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     const { closing, isSimulated } = live
     const isAppendix = isSimulated || closing.hasUsersWorkload
     const readers = isAppendix ? Math.min(concurrency, nodes.length) : concurrency
-    const patient = finalReads({ patienceNs: closing.patienceNs, isolation: factsOfRun(subject).isolation, readers })
-    const ending = { workload, closing, load: resumed, heal, finalReads: patient }
-    return isAppendix ? closingAsAppendix(ending, finalReads()) : closingBeforeReads(ending)
+    const patient = { patienceNs: closing.patienceNs, isolation: factsOfRun(subject).isolation }
+    const ending = { workload, closing, load: resumed, heal, finalReads: finalReads({ ...patient, readers }) }
+    const phases = isAppendix ? closingAsAppendix(ending, finalReads()) : closingBeforeReads(ending)
+    return [...phases, ...epilogueOf(closing, finalReads(patient))]
   }
   return {
     phases: [{ phase: 'main', generator: main }, ...lastPhases()],

@@ -5,6 +5,7 @@
 
 import { because, doubtsOf } from '../../core/doubts/doubt.ts'
 import { notReady } from '../../core/doubts/not-ready.ts'
+import { beforeEpilogue } from '../../core/history/before-closing.ts'
 import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { CLOSING_CHECKER } from '../../core/results/closing.ts'
@@ -123,7 +124,7 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
     scenario,
     ...circumstances,
     ...summary,
-    ...outageFields(history, { scenario, ...summary }, circumstances.conditions),
+    ...outageFields(beforeEpilogue(history), { scenario, ...summary }, circumstances.conditions),
     ...riskWarnings(scenario, circumstances.declared, injected),
     ...(errors.length === 0 ? {} : { errors }),
     verdict,

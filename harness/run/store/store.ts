@@ -18,14 +18,15 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { beginsAppendix } from '../../core/history/before-closing.ts'
 import { encodeOp } from '../../core/history/history-file.ts'
-import { isPhaseOp, type Op } from '../../core/history/op.ts'
+import type { Op } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
-/** A closing phase that follows the final reads continues the history in this file, so that a seed keeps its history.jsonl. */
+/** What follows the first final reads continues the history in this file, so that a seed keeps its history.jsonl. */
 export const CLOSING_FILE = 'closing.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 /** An attempt of a directed scenario has this file in place of scenario.json. */
@@ -56,6 +57,7 @@ export class RunStore {
   #batch = ''
   #failure: Error | undefined
   #closed = false
+  #isInAppendix = false
 
   private constructor(directory: string, file: number, write: WriteBytes) {
     this.directory = directory
@@ -99,7 +101,7 @@ export class RunStore {
 
   /** Adds one op to the history. The op reaches the file when its batch is written. */
   append(op: Op): void {
-    if (isPhaseOp(op) && op.value.phase === 'closing') this.#continueIn(this.path(CLOSING_FILE))
+    if (!this.#isInAppendix && beginsAppendix(op)) this.#continueIn(this.path(CLOSING_FILE))
     const line = encodeOp(op)
     this.historyBytes += line.length
     this.#batch += line
@@ -107,6 +109,7 @@ export class RunStore {
   }
 
   #continueIn(path: string): void {
+    this.#isInAppendix = true
     this.flush()
     const finished = this.#file
     this.#file = guarded(path, () => openSync(path, 'wx'))

@@ -195,7 +195,10 @@ function plainWorkload({ operationsPerKey, draw, takes, put, ...object }: PlainO
       { ...put(number), key: probeKey(number, PROBES_PER_KEY) },
       { f: takes ?? 'read', value: null, key: EMPTY_KEY },
     ],
-    closing: takes === undefined ? { compares: { f: 'read' } } : {},
+    closing: {
+      ...(takes === undefined && { compares: { f: 'read' }, repeatsReads: true }),
+      writeTo: (key, number) => ({ ...put(number), key }),
+    },
     checkers: ['linearizability', 'stats'],
   }
 }

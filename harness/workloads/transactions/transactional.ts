@@ -90,7 +90,11 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
       { f: TRANSACTION, value: [[writes, key, key]] },
       { f: TRANSACTION, value: readsOf(key, 1) },
     ],
-    closing: {},
+    closing: {
+      // An increment of 0 keeps the total of a bank.
+      writeTo: (key, number) => ({ f: TRANSACTION, value: [[writes, Number(key), writes === 'inc' ? 0 : number]] }),
+      repeatsReads: true,
+    },
     checkers: ['isolation', 'durable-commits', 'stats'],
   }
 }

@@ -1,0 +1,146 @@
+/**
+ * The epilogue follows the final reads. Each node leads in turn, and then the old keys are written again. It is stored as an appendix, and
+ * counts towards no outage or failover. This file decides which of the two steps a run gets.
+ */
+import type { Task } from '../../conductor/ask.ts'
+import type { Generator } from '../../contracts/generator.ts'
+import type { WorkloadClosing } from '../../contracts/workload.ts'
+import type { Doubt } from '../../core/doubts/doubt.ts'
+import { type ClientOp, isFaultChange, type Op } from '../../core/history/op.ts'
+import type { TermSpan } from '../../core/raft/terms.ts'
+import { nodesLedBy } from '../../core/roles.ts'
+import { sleep } from '../../generator/sleep.ts'
+import { leaderFactsOf } from '../judge/election-of.ts'
+import { factsOfRun } from '../judge/run-facts.ts'
+import type { Subject } from '../subject.ts'
+import { FreshWrites } from './fresh-writes.ts'
+import { LeaderTurns, type TurnParts } from './leader-turns.ts'
+import { OldKeys } from './old-keys.ts'
+import type { Stages } from './stages.ts'
+
+/** What a run knows about its cluster's leader. */
+export type LeaderAccess = {
+  readonly nodes: readonly string[]
+  readonly hasLeader: boolean
+  readonly canCutLinks: boolean
+  readonly isLeaderInferred?: true | undefined
+  /** Returns the terms and roles that the nodes have reported so far. */
+  readonly terms?: (() => readonly TermSpan[]) | undefined
+}
+
+export type EpilogueParts = {
+  /** The nodes that the workers call, in their order. */
+  readonly called: readonly string[]
+  /** Without this, no node is made to lead. */
+  readonly leaders: LeaderAccess | undefined
+  readonly patienceNs: number
+  /** Returns true if this read has another answer than the final reads of its key. */
+  differs(read: ClientOp): boolean
+}
+
+export class Epilogue {
+  readonly #subject: Subject
+  readonly #parts: EpilogueParts
+  readonly #writes: FreshWrites
+  readonly #oldKeys: OldKeys
+  readonly #turns: LeaderTurns | undefined
+  #hasBegun = false
+  #hadFaults = false
+
+  constructor(subject: Subject, writeTo: NonNullable<WorkloadClosing['writeTo']>, parts: EpilogueParts) {
+    const { leaders } = parts
+    this.#subject = subject
+    this.#parts = parts
+    this.#writes = new FreshWrites(writeTo)
+    this.#oldKeys = new OldKeys(subject.workload, this.#writes)
+    if (leaders !== undefined && hidesReplicas(subject, leaders))
+      this.#turns = new LeaderTurns(this.#turnParts(leaders), this.#writes)
+  }
+
+  /** The caller passes every recorded op. */
+  note(op: Op): void {
+    this.#hadFaults ||= isFaultChange(op)
+  }
+
+  /** The caller passes each completion that is not a probe's. */
+  onCompletion(op: ClientOp): void {
+    if (this.#hasBegun) {
+      this.#writes.note(op)
+      this.#turns?.note(op)
+    } else this.#oldKeys.note(op)
+  }
+
+  /** Says what the epilogue waits for, for the status line. */
+  get awaited(): string | undefined {
+    const node = this.#turns?.node
+    if (node !== undefined) return `${node} to lead, and to show its own state`
+    return this.#hasBegun ? 'the old keys to take a write' : undefined
+  }
+
+  /** The task of the nemesis action `turn`. */
+  get task(): Task | undefined {
+    return this.#turns?.task
+  }
+
+  get doubt(): Doubt | undefined {
+    return this.#oldKeys.doubt
+  }
+
+  get notChecked(): readonly string[] {
+    return [...(this.#turns?.notChecked ?? []), this.#oldKeys.notChecked ?? []].flat()
+  }
+
+  *run(finalReads: () => Generator): Stages {
+    const { scenario, system } = this.#subject
+    const { called, patienceNs } = this.#parts
+    this.#hasBegun = true
+    if (this.#turns !== undefined && this.#hadFaults) {
+      const obstacle = this.#obstacleToTurns
+      if (obstacle === undefined) yield* this.#turns.run(finalReads)
+      else this.#turns.notChecked.push(`Ordeal did not read each replica's own state, because ${obstacle}.`)
+    }
+    const writers = called.slice(0, scenario.concurrency).filter((node) => system?.onlyReads?.(node) !== true)
+    const workers = writers.map((node) => called.indexOf(node))
+    yield* this.#oldKeys.writeAgain({ workers, rate: scenario.rate, patienceNs }, yield sleep(0))
+  }
+
+  get #obstacleToTurns(): string | undefined {
+    const { skipsLeaderTurns, attached } = this.#subject.scenario
+    if (skipsLeaderTurns) return 'the run has --skip-leader-turns'
+    if (attached !== undefined && attached.compose === undefined) return 'it did not start these servers'
+    return this.#parts.leaders?.canCutLinks ? undefined : 'it cannot cut the links between these servers'
+  }
+
+  #turnParts({ nodes, isLeaderInferred, terms }: LeaderAccess): TurnParts {
+    const { scenario, system } = this.#subject
+    const { called, patienceNs, differs } = this.#parts
+    const { readsMayBeOld, asksOnlyDurability } = factsOfRun(this.#subject)
+    const workers = called.slice(0, scenario.concurrency).map((_, worker) => worker)
+    return {
+      patienceNs,
+      votersWith: (leader = called[0] as string) => nodesLedBy(nodes, scenario.roles, leader),
+      // A client that follows the leader finds it from any worker, and so does one that calls a gateway.
+      workersAt: (node) =>
+        workers.includes(called.indexOf(node)) && !system?.followsLeader ? [called.indexOf(node)] : workers,
+      mayBeLate: (read) => (readsMayBeOld ?? asksOnlyDurability) === true && differs(read),
+      *leader() {
+        const reported = newestLeader(terms?.() ?? [])
+        if (reported !== undefined) return { leader: reported, isGuessed: false }
+        return { leader: (yield { ask: 'leader' }).leader, isGuessed: isLeaderInferred === true }
+      },
+    }
+  }
+}
+
+/** Returns true if a replica's state shows only when it leads, and the workload can read it then. */
+function hidesReplicas(subject: Subject, { hasLeader }: LeaderAccess): boolean {
+  const { workload, system } = subject
+  if (system === undefined || workload.closing?.repeatsReads !== true) return false
+  const contents = system.runtime === 'sim' ? system.raft : (system.stateHashes ?? system.raftLog)
+  return contents === undefined && leaderFactsOf(subject, hasLeader || system.reportsStatus === true).failsOver
+}
+
+function newestLeader(spans: readonly TermSpan[]): string | undefined {
+  const led = spans.filter(({ role }) => role === 'leader')
+  return led.toSorted((a, b) => a.term - b.term).at(-1)?.node
+}

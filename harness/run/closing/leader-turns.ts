@@ -1,0 +1,168 @@
+/**
+ * Followers that forward their requests show only the leader's state, so a damaged replica stays hidden until it leads. Here each node
+ * leads in turn, and the final reads are repeated through it. checkers/leader-turns.ts judges them.
+ *
+ * A node is made the leader as by the verb `elect`: a write commits on a bare majority, and the node is then left alone with those that lack
+ * it. That side is the bare majority of the next turn, so each turn costs one failover.
+ *
+ *     n1 n2 | n3     n1 leads already
+ *     n1 n3 | n2     the turn of n1
+ *     n3 n2 | n1     the turn of n3
+ *     n2 n1 | n3     the turn of n2
+ */
+import { separate } from '../../../nemesis/families/grudge.ts'
+import type { Task } from '../../conductor/ask.ts'
+import type { Generator } from '../../contracts/generator.ts'
+import type { ClientOp, PhaseOp } from '../../core/history/op.ts'
+import { listed } from '../../core/listed.ts'
+import { WITHIN_NS } from '../../core/plan/step.ts'
+import { onWorkers } from '../../generator/route.ts'
+import { sleep } from '../../generator/sleep.ts'
+import type { FreshWrites } from './fresh-writes.ts'
+import { type Stages, single } from './stages.ts'
+
+/** No run has as many faults, so the numbers of the cuts meet none of theirs. */
+const FIRST_CUT = 1_000_000
+const PAUSE_NS = { afterWrite: 50_000_000, afterReads: 1_000_000_000 }
+
+export type TurnParts = {
+  /** Returns the nodes that elect this one, itself included. */
+  votersWith(leader: string | undefined): readonly string[]
+  /** Returns the workers through which this node may be reached, the best first. */
+  workersAt(node: string): readonly number[]
+  /** Returns the leader. It is `isGuessed` if ordeal can only infer it, which is unreliable between two nodes. */
+  leader(): Task<{ readonly leader: string | undefined; readonly isGuessed: boolean }>
+  /** Returns true if this answer may come from a correct replica that is still catching up. */
+  mayBeLate(read: ClientOp): boolean
+  readonly patienceNs: number
+}
+
+type TurnRead = { readonly type: ClientOp['type']; readonly mayBeLate: boolean }
+
+export class LeaderTurns {
+  /** The node whose turn it is. */
+  node: string | undefined
+  /** The task that the nemesis runs next. */
+  task: Task | undefined
+  readonly notChecked: string[] = []
+  readonly #parts: TurnParts
+  readonly #writes: FreshWrites
+  #voters: readonly string[] = []
+  #cuts = 0
+  /** The cut in force, and its majority. */
+  #cut: { readonly fault: number; readonly side: readonly string[] } | undefined
+  /** The last completion for each key in this turn's reads. */
+  #reads: Map<string | undefined, TurnRead> | undefined
+
+  constructor(parts: TurnParts, writes: FreshWrites) {
+    this.#parts = parts
+    this.#writes = writes
+  }
+
+  /** The caller passes each completion of the epilogue. */
+  note(op: ClientOp): void {
+    this.#reads?.set(op.key, { type: op.type, mayBeLate: op.type === 'ok' && this.#parts.mayBeLate(op) })
+  }
+
+  /** `finalReads` returns the final generator, with all that it has learnt so far. */
+  *run(finalReads: () => Generator): Stages {
+    let { leader } = yield* this.#asNemesis(this.#parts.leader())
+    this.#voters = this.#parts.votersWith(leader)
+    if (this.#voters.length < 3) return
+    if (this.#voters.length % 2 === 0) {
+      this.notChecked.push("Ordeal did not read each replica's own state, because that needs an odd number of voters.")
+      return
+    }
+    for (const due = new Set(this.#voters); due.size > 0; due.delete(this.node)) {
+      const easy = [leader ?? '', ...(this.#cut?.side ?? [])]
+      this.node = [...easy, ...due].find((node) => due.has(node)) as string
+      const obstacle = (yield* this.#elect(this.node, leader)) ?? (yield* this.#read(this.node, finalReads))
+      if (obstacle === undefined) leader = this.node
+      else {
+        this.notChecked.push(`Ordeal did not read the state of ${this.node}'s own replica, because ${obstacle}.`)
+        yield* this.#asNemesis(this.#heal())
+      }
+    }
+    yield* this.#asNemesis(this.#heal())
+    this.node = undefined
+  }
+
+  /** Returns why the node does not lead, or undefined if it does. */
+  *#elect(node: string, leader: string | undefined): Stages<string | undefined> {
+    const others = this.#voters.filter((voter) => voter !== node)
+    if (!this.#cut?.side.includes(node)) {
+      // A majority with the leader needs no election.
+      const helpers = others.toSorted((a, b) => Number(b === leader) - Number(a === leader)).slice(0, others.length / 2)
+      const obstacle = yield* this.#commitOn([node, ...helpers], [])
+      if (obstacle !== undefined) return obstacle
+    }
+    const behind = others.filter((voter) => !this.#cut?.side.includes(voter))
+    return yield* this.#commitOn([node, ...behind], behind)
+  }
+
+  /** Cuts this side off, and waits until a write succeeds on it while none of the `losers` leads. Otherwise it returns the obstacle. */
+  *#commitOn(side: readonly string[], losers: readonly string[]): Stages<string | undefined> {
+    const withinNs = Math.min(WITHIN_NS, this.#parts.patienceNs)
+    if (!(yield* this.#asNemesis(this.#cutOff(side)))) return `a cut around ${listed(side)} was not confirmed`
+    const callers = losers.length > 0 ? side.slice(0, 1) : side
+    const workers = [...new Set(callers.flatMap((node) => this.#parts.workersAt(node)))]
+    const key = this.#writes.unusedKey()
+    const untilNs = (yield sleep(0)) + withinNs
+    for (let tries = 0; ; tries++) {
+      const { isServed, nowNs } = yield* this.#writes.send(key, workers[tries % workers.length] as number)
+      const named = isServed && losers.length > 0 ? yield* this.#asNemesis(this.#parts.leader()) : undefined
+      const rival = losers.find((loser) => loser === named?.leader && !named.isGuessed)
+      if (isServed && rival === undefined) return undefined
+      if (nowNs >= untilNs)
+        return rival === undefined
+          ? `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
+          : `${rival} became the leader in its place`
+      yield sleep(PAUSE_NS.afterWrite)
+    }
+  }
+
+  /** Returns why the reads are incomplete, or undefined if they are not. */
+  *#read(node: string, finalReads: () => Generator): Stages<string | undefined> {
+    const [reader] = this.#parts.workersAt(node)
+    const reads = new Map<string | undefined, TurnRead>()
+    const timeNs = yield mark({ phase: 'final', leader: node })
+    const untilNs = timeNs + this.#parts.patienceNs
+    // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
+    const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
+    this.#reads = reads
+    do yield onWorkers((worker) => worker === reader, finalReads().update(healed))
+    while (reads.values().some(({ mayBeLate }) => mayBeLate) && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
+    this.#reads = undefined
+    yield mark({ phase: 'epilogue' })
+    return reads.values().every(({ type }) => type === 'ok') ? undefined : 'some reads failed while it led'
+  }
+
+  /** Returns true if the cut is confirmed. It begins before the last one ends, or the nodes that must lack a write could still get it. */
+  *#cutOff(side: readonly string[]): Task<boolean> {
+    const fault = FIRST_CUT + this.#cuts++
+    const grudge = separate([side, this.#voters.filter((voter) => !side.includes(voter))])
+    yield { ask: 'perform', step: { port: 'links', do: 'drop', fault, grudge } }
+    yield* this.#heal()
+    this.#cut = { fault, side }
+    return (yield { ask: 'measure', check: { port: 'links', grudge } }).measurement?.holds === true
+  }
+
+  *#heal(): Task {
+    if (this.#cut !== undefined)
+      yield { ask: 'perform', step: { port: 'links', do: 'restore', fault: this.#cut.fault } }
+    this.#cut = undefined
+  }
+
+  *#asNemesis<Result>(task: Task<Result>): Stages<Result> {
+    let result: Result | undefined
+    this.task = (function* (): Task {
+      result = yield* task
+    })()
+    yield single({ worker: 'nemesis', f: 'turn', value: null })
+    return result as Result
+  }
+}
+
+function mark(value: PhaseOp['value']): Generator {
+  return single({ worker: 'nemesis', f: 'phase', value })
+}

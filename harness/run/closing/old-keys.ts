@@ -1,0 +1,88 @@
+/**
+ * The closing phase writes to fresh keys, so that it overwrites no loss. It therefore misses a shard that stays read-only, or a lock that
+ * a crash has orphaned. So after all reads, when a write can hide nothing, the old keys are written again.
+ */
+import type { Workload } from '../../contracts/workload.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
+import { keysWrittenBy } from '../../core/history/keys-of-op.ts'
+import type { ClientOp } from '../../core/history/op.ts'
+import { hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
+import { sleep } from '../../generator/sleep.ts'
+import type { FreshWrites } from './fresh-writes.ts'
+import type { Stages } from './stages.ts'
+
+/** Of the keys whose last write succeeded, and of those whose last write did not, this many of the newest are kept. */
+const KEYS_MAX = { served: 64, failed: 256 }
+/** The pause after every node has refused a key. */
+const PAUSE_NS = 500_000_000
+
+export type OldKeyLimits = {
+  /** One worker for each node that may take writes. */
+  readonly workers: readonly number[]
+  /** The run's operations per second. */
+  readonly rate: number
+  readonly patienceNs: number
+}
+
+export class OldKeys {
+  doubt: Doubt | undefined
+  notChecked: string | undefined
+  readonly #schema: Workload['schema']
+  readonly #writes: FreshWrites
+  readonly #keys = { served: new Set<string>(), failed: new Set<string>() }
+  readonly #servedFunctions = new Set<string>()
+
+  constructor({ schema }: Workload, writes: FreshWrites) {
+    this.#schema = schema
+    this.#writes = writes
+  }
+
+  /** The caller passes each completion of the workload's own operations. */
+  note(op: ClientOp): void {
+    if (outageKindOf(op, { functions: this.#schema }) !== 'write') return
+    const outcome = hasSucceeded(op) ? 'served' : 'failed'
+    if (outcome === 'served') this.#servedFunctions.add(op.f)
+    const keys = this.#keys[outcome]
+    for (const key of keysWrittenBy(op)) {
+      this.#keys.served.delete(key)
+      this.#keys.failed.delete(key)
+      keys.add(key)
+      if (keys.size > KEYS_MAX[outcome]) keys.delete(keys.values().next().value as string)
+    }
+  }
+
+  /** Writes one key after the other, and ends at the first that no node takes. Each key gets the whole patience. */
+  *writeAgain(limits: OldKeyLimits, beganNs: number): Stages {
+    // A function that has never worked is no matter of recovery. The checker `stats` reports it.
+    if (!this.#servedFunctions.has(this.#writes.f) || limits.workers.length === 0) return
+    const keys = [...[...this.#keys.failed].reverse(), ...[...this.#keys.served].reverse()]
+    const workers = [...limits.workers]
+    let nowNs = beganNs
+    for (const [done, key] of keys.entries()) {
+      if (nowNs >= beganNs + limits.patienceNs) {
+        this.notChecked = `Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`
+        return
+      }
+      nowNs = yield* this.#untilTaken(key, workers, limits, nowNs)
+      if (this.doubt !== undefined) return
+    }
+  }
+
+  /** A worker whose node refuses moves to the end of `workers`, so that the next key begins with one that serves. */
+  *#untilTaken(key: string, workers: number[], { rate, patienceNs }: OldKeyLimits, beganNs: number): Stages<number> {
+    for (let tries = 1, sentNs = beganNs; ; tries++) {
+      const { isServed, lastError, nowNs } = yield* this.#writes.send(key, workers[0] as number)
+      const isRefusedByAll = !isServed && tries % workers.length === 0
+      if (isRefusedByAll && nowNs >= beganNs + patienceNs) {
+        const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
+        const sentence = `no node took a write to the old key '${key}' in ${span} at the end`
+        this.doubt = { ...because('not-recovered', sentence), ...(lastError && { lastError }) }
+        return nowNs
+      }
+      const restNs = Math.max(sentNs + 1e9 / rate - nowNs, isRefusedByAll ? PAUSE_NS : 0)
+      sentNs = yield sleep(Math.ceil(restNs / 1e3) * 1e3)
+      if (isServed) return sentNs
+      workers.push(workers.shift() as number)
+    }
+  }
+}
