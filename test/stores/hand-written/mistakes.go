@@ -16,11 +16,12 @@ const (
 	noElectionTimer  = "no-election-timer"
 	noSnapshotSent   = "no-snapshot-sent"
 	neverJoined      = "never-joined"
+	misapplies       = "follower-misapplies"
 )
 
 var mistakes = []string{"none", ackByIndex, readBeforeNoOp, restoreMerges, countOldVotes, resendForward,
 	matchFromLogEnd, readUnconfirmed, commitPastMatch, refuseWhenOusted, voteByLength,
-	clearVote, noElectionTimer, noSnapshotSent, neverJoined}
+	clearVote, noElectionTimer, noSnapshotSent, neverJoined, misapplies}
 
 // mistake is set once, before the node starts.
 var mistake = "none"

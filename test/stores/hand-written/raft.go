@@ -233,6 +233,9 @@ func (n *node) countReplicas() {
 func (n *node) commitTo(index int) {
 	for n.commit = max(n.commit, index); n.applied < n.commit; n.applied++ {
 		e := n.at(n.applied + 1)
+		if mistake == misapplies && n.leader != n.name && n.name > slices.Max(n.peers) && e.Index%7 == 0 {
+			e.Command.Value += 1_000_000
+		}
 		n.state.apply(e.Command)
 		if _, waiting := n.proposals[e.position]; waiting {
 			n.proposals[e.position] = true
