@@ -10,7 +10,7 @@ import type { History } from '../harness/core/history/history.ts'
 import { valuesReadBy } from '../harness/core/history/keys-of-op.ts'
 import { isClientOp, TRANSACTION } from '../harness/core/history/op.ts'
 import { outageKindOf } from '../harness/core/outages/requests.ts'
-import type { CheckResult } from '../harness/core/verdict.ts'
+import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 
 /** The `history` ends with the reads that began at the index `start`, after `leader` had been made to lead. */
 export type LeaderTurn = { readonly leader: string; readonly start: number; readonly history: History }
@@ -42,16 +42,16 @@ export function turnsThatDiffer(whole: History, { schema }: RunFacts): readonly 
 
 /** Returns the result with the replica's name in each finding of this turn, or undefined if the turn has none. */
 export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn): CheckResult | undefined {
-  const named = (sentence: string) => `${sentence}, after ordeal had made ${leader} the leader to read its own replica`
-  const isOfTurn = ({ ops }: CheckResult['anomalies'][number]) => ops.some((index) => index > start)
-  if (result.anomalies.some(isOfTurn)) {
-    const anomalies = result.anomalies.map((each) =>
-      isOfTurn(each) ? { ...each, sentence: named(each.sentence) } : each,
-    )
-    return { ...result, anomalies }
-  }
+  const when = `after ordeal had made ${leader} the leader at the end of the run, to read its own replica`
+  const isOfTurn = ({ ops }: Anomaly): boolean => ops.some((index) => index > start)
+  const named = (anomaly: Anomaly): Anomaly => ({
+    ...anomaly,
+    cause: `This showed ${when}. ${anomaly.cause ?? ''}`.trim(),
+  })
+  if (result.anomalies.some(isOfTurn))
+    return { ...result, anomalies: result.anomalies.map((each) => (isOfTurn(each) ? named(each) : each)) }
   // Nobody reads what the elections wrote, and a turn whose reads failed is listed as not checked.
   const doubts = result.doubts?.filter(({ code }) => code !== 'no-final-read') ?? []
   if (result.verdict !== 'unknown' || doubts.length === 0) return undefined
-  return { ...result, ...doubting(...doubts.map((each) => ({ ...each, sentence: named(each.sentence) }))) }
+  return { ...result, ...doubting(...doubts.map((each) => ({ ...each, sentence: `${when}, ${each.sentence}` }))) }
 }

@@ -189,6 +189,7 @@ function transactionDiagnosis(
   const { sentences, rows } = unpromised(record, faults, lead.anomaly.name, operations, isPromisedLevel)
   const why = [
     ...(cycle.length === 0 ? [] : [conclusion]),
+    ...(lead.anomaly.cause === undefined ? [] : [lead.anomaly.cause]),
     ...(isForkedByNode(cycle, operations)
       ? ['Each reader saw a write from its own node, and missed one from another node.']
       : []),

@@ -9,6 +9,7 @@ import { CASES as ciSuites } from './ci-suites/cases.ts'
 import { SIDE_BY_SIDE_CASES } from './ci-suites/side-by-side.ts'
 import { CASES as clockHelper } from './clock-helper/cases.ts'
 import { CASES as clockSkew } from './clock-skew.ts'
+import { CASES as closing } from './closing.ts'
 import { CASES as composeFiles } from './compose-files/cases.ts'
 import { CASES as composeProject } from './compose-project.ts'
 import { CASES as consul } from './consul.ts'
@@ -60,6 +61,7 @@ export const SUITES = {
   'ci-suites': { ...ciSuites, ...SIDE_BY_SIDE_CASES },
   'compose-files': composeFiles,
   'clock-skew': clockSkew,
+  closing,
   'compose-project': composeProject,
   configuration: ownConfiguration,
   consul,

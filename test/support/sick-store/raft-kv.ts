@@ -49,3 +49,28 @@ export const lagging = {
     }),
   },
 }
+
+/**
+ * Ordeal can read no log of this store, so a replica's state shows only when it leads. While n3 leads, `damage` may replace its answers.
+ * It gets the request, the right answer, and the time for which n3 has led.
+ */
+export function opaque(name, damage = () => undefined) {
+  const { raft: _, ...outside } = RAFT_KV
+  const requests = new Map()
+  let sinceUs: number | undefined
+  function step(before, event, context) {
+    const { state, effects } = RAFT_KV.step(before, event, context)
+    if (context.node !== 'n3') return { state, effects }
+    if (event.type === 'request') requests.set(event.request, event.body)
+    sinceUs = state.role.type === 'leader' ? (sinceUs ?? context.nowUs) : undefined
+    const damaged = (effect) => {
+      if (effect.type !== 'reply' || effect.completion.type !== 'ok' || sinceUs === undefined) return effect
+      const answer = damage(requests.get(effect.request), effect.completion.value, (context.nowUs - sinceUs) / 1000)
+      return answer === undefined
+        ? effect
+        : { ...effect, completion: answer.type ? answer : { type: 'ok', value: answer } }
+    }
+    return { state, effects: effects.map(damaged) }
+  }
+  return { ...outside, name, step }
+}

@@ -1,0 +1,122 @@
+/** At the end of a run each node leads in turn, so that a damaged follower shows although it never led during the faults. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { phaseMarks } from '../../../../harness/core/history/before-closing.ts'
+import { run } from '../../../../harness/index.ts'
+import { addParts } from '../../../../harness/plugins/load-plugins.ts'
+import { readRunHistory } from '../../../../harness/run/store/reader.ts'
+import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
+import { opaque } from '../../../support/sick-store/raft-kv.ts'
+
+const OPTIONS = { nodes: 3, nemesis: '{at: 1s, kill: n3, for: 1s}', time: '3s', rate: 30, seed: 1, recoveryTime: '8s' }
+const NAMED = 'after ordeal had made n3 the leader'
+const FAILS = { type: 'fail', value: null, error: { code: 'BROKEN', message: 'the replica is broken' } }
+
+let systems = 0
+async function runOn(damage, options, changes) {
+  const system = { ...opaque(`opaque-${++systems}`, damage), ...changes }
+  addParts([system], import.meta.filename)
+  const { record, directory } = await run({ ...OPTIONS, ...options, system: system.name, out: temporaryFolder() })
+  const { history } = readRunHistory(join(directory, 'history.jsonl'))
+  return {
+    record,
+    directory,
+    verdict: record.verdict,
+    leaders: phaseMarks(history).flatMap(({ value }) => value.leader ?? []),
+    anomalies: record.results.flatMap(({ anomalies }) => anomalies),
+    notChecked: (record.notChecked ?? []).filter((sentence) => sentence.includes('own')),
+  }
+}
+
+const onFirstKey = (change) => (request, answer, ledMs) =>
+  request.f.startsWith('read') && request.key === 'k0' ? change(answer, ledMs) : undefined
+const inTransactions = (change) => (_, statements) =>
+  statements.map(([f, key, value]) => [f, key, f === 'r' && key < 10 && value !== null ? change(value) : value])
+const forgets = onFirstKey(() => [0, null])
+
+describe('a correct store', () => {
+  it.each(['register', 'set', 'fenced-lock', 'append', 'rw-register', 'bank', 'long-fork'])(
+    'is valid with the workload %s, after each node has led',
+    async (workload) => {
+      const { verdict, leaders, notChecked } = await runOn(undefined, { workload })
+      expect([verdict, leaders.toSorted(), notChecked]).toEqual(['valid', ['n1', 'n2', 'n3'], []])
+    },
+  )
+
+  it('has a turn for each of five nodes', async () => {
+    const { verdict, leaders } = await runOn(undefined, { nodes: 5 })
+    expect([verdict, leaders.toSorted()]).toEqual(['valid', ['n1', 'n2', 'n3', 'n4', 'n5']])
+  })
+
+  it('has the same history, leaders and outages as without the turns', async () => {
+    const figuresOf = ({
+      directory,
+      record: { leaders, leaderChanges, effort, service, conditions, faults, counts },
+    }) => ({
+      history: readFileSync(join(directory, 'history.jsonl'), 'utf8'),
+      ...{ leaders, leaderChanges, effort, service, conditions, faults, counts },
+    })
+    const options = { nemesis: 'kill:leader', time: '8s', maxOutage: '6s' }
+    const skipped = await runOn(undefined, { ...options, skipLeaderTurns: true })
+    const turned = await runOn(undefined, options)
+    expect([skipped.leaders, turned.leaders.length]).toEqual([[], 3])
+    expect(figuresOf(turned)).toEqual(figuresOf(skipped))
+  })
+})
+
+describe('a follower that never led during the faults', () => {
+  it.each([
+    ['register', 'lost-write', forgets],
+    ['register', 'garbage-read', onFirstKey(([revision]) => [revision, 777_777])],
+    ['set', 'lost-element', onFirstKey(([revision, items]) => [revision, items.slice(1)])],
+    ['append', 'lost-write', inTransactions((items) => items.slice(0, -1))],
+    ['rw-register', 'lost-write', inTransactions(() => null)],
+    ['bank', 'lost-write', inTransactions(() => null)],
+  ])('is found in the workload %s by a %s, which names it', async (workload, name, damage) => {
+    const { verdict, anomalies, record } = await runOn(damage, { workload })
+    expect(record.leaders.map(({ leader }) => leader)).not.toContain('n3')
+    expect(verdict).toBe('invalid')
+    expect(anomalies).toContainEqual(expect.objectContaining({ name, cause: expect.stringContaining(NAMED) }))
+    expect(record.confirmation.twin.filter(({ opinion }) => opinion !== 'agrees')).toEqual([])
+  })
+
+  it('is found again when the folder is checked, and the cuts count as no outage', async () => {
+    const { directory, record } = await runOn(forgets)
+    const { exitCode, stdout } = await ordealHere(['check', directory])
+    expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining(NAMED)])
+    expect(record.service.outages).toEqual((await runOn()).record.service.outages)
+  })
+
+  it('gets time to catch up if reads may be stale', async () => {
+    const options = { workload: 'set', settings: { reads: 'serializable' } }
+    const lateFor = (ms) => onFirstKey(([revision, items], ledMs) => [revision, items.slice(ledMs < ms ? 1 : 0)])
+    expect(await runOn(lateFor(4_000), options)).toMatchObject({ anomalies: [], notChecked: [] })
+    expect((await runOn(lateFor(Infinity), options)).anomalies).toMatchObject([{ name: 'lost-element' }])
+  })
+})
+
+describe('a replica is listed as not checked', () => {
+  it.each([
+    ['if the user switches the step off', forgets, { skipLeaderTurns: true }, '--skip-leader-turns'],
+    ['if the number of voters is even', forgets, { nodes: 4 }, 'an odd number of voters'],
+    [
+      'if it takes no write as the leader',
+      ({ value }) => ({ ...FAILS, type: 'info', value }),
+      {},
+      "n3's own replica, because no write",
+    ],
+    ['if it answers no read as the leader', onFirstKey(() => FAILS), {}, "n3's own replica, because some reads failed"],
+  ])('%s', async (_, damage, options, why) => {
+    const { verdict, notChecked } = await runOn(damage, options)
+    expect([verdict, notChecked]).toEqual(['valid', [expect.stringContaining(why)]])
+  })
+})
+
+it.each([
+  ['in a run without faults', { nemesis: 'none' }, {}],
+  ['in a store that does not fail over', {}, { failsOver: () => false }],
+  ['if the reads cannot be repeated', { workload: 'watch' }, {}],
+])('no node is made to lead %s', async (_, options, changes) => {
+  expect(await runOn(undefined, options, changes)).toMatchObject({ verdict: 'valid', leaders: [], notChecked: [] })
+})
