@@ -188,3 +188,13 @@ export const IMAGE_PINS = list(
   /^\w[\w.:/-]*@sha256:[\da-f]{64}$/,
   'NAME@sha256:DIGEST, as in the replay command of a run',
 )
+
+/** Gives the rows their heading in the help, and the places that take them unless a row names its own. */
+export function group<Rows extends { [name: string]: OptionRow }>(
+  heading: string,
+  places: readonly Place[],
+  rows: Rows,
+) {
+  const entries = Object.entries(rows).map(([name, row]) => [name, { heading, in: places, ...row }])
+  return Object.fromEntries(entries) as { [Name in keyof Rows]: Rows[Name] & { heading: string; in: readonly Place[] } }
+}

@@ -72,6 +72,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
 
   'harness/run/': [...BASE, ...harness('conductor/', 'generator/', 'observers/'), 'systems/*', 'nemesis/'],
   'harness/run/closing/': [
+    'nemesis/families/',
     ...BASE,
     ...harness('conductor/', 'generator/', 'observers/', 'run/', 'workloads/'),
     'node:zlib',
