@@ -40,6 +40,8 @@ try {
   console.error(error)
   board.count('the gate itself', ONE_FAILURE)
 }
+// The last line must not read like a pass if some tests never ran.
+if (programs.isInterrupted) board.count('the gate, which was interrupted', ONE_FAILURE)
 results.save()
 notes.push(`This run took ${(performance.now() / 60_000).toFixed(1)} minutes.`)
 if (results.whyNotSaved !== undefined) notes.push(results.whyNotSaved)

@@ -8,7 +8,8 @@ import { NO_TESTS, ONE_FAILURE, type Scoreboard } from './scoreboard.ts'
 export type TestFile = { readonly name: string; readonly project: string }
 
 export const VITEST = 'node_modules/vitest/vitest.mjs'
-const REPORTERS = ['--reporter=minimal', `--reporter=${join(import.meta.dirname, 'reporter.ts')}`]
+/** Unless the variable CI is set, vitest would let a forgotten `it.only` skip the other tests of its file. */
+const FLAGS = ['--allowOnly=false', '--reporter=minimal', `--reporter=${join(import.meta.dirname, 'reporter.ts')}`]
 
 export class Steps {
   readonly #programs: Programs
@@ -47,8 +48,8 @@ export class Steps {
       if (message.type === 'file') finished.add(message.name)
       this.#take(message, title)
     }
-    const isOk = await this.#timed(title, 'npm', ['test', '--', ...REPORTERS], { onLine })
-    if (isOk === false && this.#board.failures.length === 0) this.#board.count(title, ONE_FAILURE)
+    const isOk = await this.#timed(title, 'npm', ['test', '--', ...FLAGS], { onLine })
+    if (isOk === false) this.#doubtUnlessExplained(title, [...finished], false)
     return finished
   }
 
@@ -85,14 +86,18 @@ export class Steps {
     }
     // All workers in the background share one small part of the processor, so each further one would only slow the others.
     const workers = options.isBackground ? [`--maxWorkers=${MAX_WORKERS - 1}`] : []
-    const args = [VITEST, 'run', ...REPORTERS, ...workers, ...projects, ...names]
+    const args = [VITEST, 'run', ...FLAGS, ...workers, ...projects, ...names]
     const isOk = await this.#timed(title, process.execPath, args, { ...options, onMessage })
     if (isOk === undefined) return
     for (const name of unfinished) this.#board.count(name, ONE_FAILURE)
-    // If no file explains why vitest failed, any of them may be the cause, so none may count as passed.
+    if (!isOk) this.#doubtUnlessExplained(title, names, unfinished.size > 0)
+  }
+
+  /** If no file explains why vitest failed, any of them may be the cause, so none may count as passed. */
+  #doubtUnlessExplained(title: string, names: readonly string[], hasOneDied: boolean): void {
     const { failures } = this.#board
-    const isExplained = failures.includes(title) ? unfinished.size > 0 : names.some((name) => failures.includes(name))
-    if (!isOk && !isExplained) this.#board.doubt(title, names)
+    const isExplained = failures.includes(title) ? hasOneDied : names.some((name) => failures.includes(name))
+    if (!isExplained) this.#board.doubt(title, names)
   }
 
   #take(message: Message, title: string): void {

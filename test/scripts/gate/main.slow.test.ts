@@ -14,6 +14,8 @@ import { cloneWith } from './clone.ts'
 
 const WAIT = { timeout: 60_000 }
 const CHECKS = ['check:types', 'check:lint', 'check:unused']
+const SILENT_CHECKS = Object.fromEntries(CHECKS.map((name) => [name, 'true']))
+const QUICK = `node ${VITEST} run --project quick`
 
 /** The test's behaviour comes from an ignored file, so that it can change while the tree stays the same. */
 const testFile = (name) => `import { it } from 'vitest'
@@ -29,10 +31,7 @@ it('works', async ({ skip }) => {
 function projectWith(...tiers) {
   const projects = tiers.map((name) => ({ test: { name, include: [`${name}.test.js`] } }))
   const scripts = CHECKS.map((name) => [name, `echo ${name} >>ignored/ran && test ! -e ignored/${name}`])
-  scripts.push([
-    'test',
-    `npm run --silent check:types && echo 5 passed, 0 failed && node ${VITEST} run --project quick`,
-  ])
+  scripts.push(['test', `npm run --silent check:types && echo 5 passed, 0 failed && ${QUICK}`])
   const { root, write } = cloneWith({
     'package.json': JSON.stringify({ type: 'module', scripts: Object.fromEntries(scripts) }),
     'vitest.config.js': `export default ${JSON.stringify({ test: { cache: false, projects } })}`,
@@ -140,6 +139,19 @@ describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
     expect(await gate('--remaining')).toMatchObject({ exitCode: 0, ran: ['quick'] })
   })
 
+  it('repeats the files of `npm test` if that failed, and none of them explains why', async () => {
+    const { gate, write } = projectWith('quick')
+    write('package.json', JSON.stringify({ scripts: { ...SILENT_CHECKS, test: `sh -c '${QUICK} "$@"; exit 1' --` } }))
+    expect(await gate('--npm-test')).toMatchObject({ exitCode: 1, ran: ['quick'] })
+    expect(await gate('--remaining')).toMatchObject({ ran: ['quick'] })
+  })
+
+  it.each(['--remaining', '--npm-test'])('with %s, fails a file that has an `it.only`', async (option) => {
+    const { gate, write } = projectWith('quick')
+    write('quick.test.js', `${testFile('quick')}it.only('is focused', () => {})`)
+    expect(await gate(option)).toMatchObject({ exitCode: 1, output: expect.stringContaining('.only') })
+  })
+
   it('fails if vitest has a project that the schedule lacks', async () => {
     const { exitCode, output, last } = await projectWith('other').gate()
     expect([exitCode, last]).toEqual([1, '0 passed, 1 failed'])
@@ -154,7 +166,9 @@ describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
     // A killed gate keeps only what it has written already.
     if (signal === 'SIGKILL') await expect.poll(() => new Results(root).hasPassedHere('quick.test.js'), WAIT).toBe(true)
     child.kill(signal)
-    expect((await ended).exitCode).toBe(signal === 'SIGINT' ? 130 : null)
+    expect(await ended).toMatchObject(
+      signal === 'SIGINT' ? { exitCode: 130, last: '1 passed, 1 failed' } : { exitCode: null },
+    )
     await expect.poll(() => isRunning(pid), WAIT).toBe(false)
     mend('slow')
     expect(await gate('--remaining')).toMatchObject({ exitCode: 0, ran: ['slow'] })
