@@ -8,14 +8,13 @@ import { USUAL_EFFECT_RULES } from '../core/eventually.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { ServiceRecord } from '../core/results/service.ts'
 import { relayedBy } from './commands.ts'
+import { EXITS_MAX } from './instance.ts'
 import { SLOWEST_COMMIT_MS } from './ports.ts'
 import { consumersOf, type ServiceTest } from './service-test.ts'
 import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, whyNotObserved } from './waits.ts'
 
 /** Unless `--recovery-time` is given, a service gets this long to connect, and as long again for its first results. */
 const START_MS = 60_000
-/** Fewer exits can be a race between the instances, as when both create a table. */
-const EXITS_MAX = 3
 const CALM = { inputs: 40, rate: 20, countEveryMs: 25 }
 
 /** `resultsEach` is the least number of results that an input had. */

@@ -19,6 +19,8 @@ import { Gate } from './gate.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
 const RESTART_MS = 1_000
+/** An instance keeps exiting once it has exited this often. Fewer exits can be a race, as when two instances both create a table. */
+export const EXITS_MAX = 3
 /** Kubernetes too kills a process this long after its SIGTERM. */
 export const GRACE_MS = 30_000
 const CLOSE = { withinMs: 5_000, everyMs: 25 }
