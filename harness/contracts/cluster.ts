@@ -18,7 +18,7 @@ import type { ServerProbe } from './configurable.ts'
 import type { NodeAddress } from './container-system.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
 import type { Replica } from './replica.ts'
-import type { WatchCluster } from './watch.ts'
+import type { WatchCluster, WatchedEvent } from './watch.ts'
 
 /** A real cluster that has started and answers clients. */
 export interface AsyncCluster {
@@ -193,6 +193,8 @@ export interface SimCluster {
   readonly messages?: SimMessages
   /** Reports starts, exits and messages to the triggers of a plan. Watching changes no event of the simulation. */
   readonly watch?: WatchCluster
+  /** These exits came while the cluster started, before anybody could watch it. */
+  readonly exitsAtStart?: readonly WatchedEvent[]
   /**
    * Returns the white-box evidence: each node's log as stored on its disk, the message trace, and the state hashes. The
    * logs are read as if all nodes were killed now. With `atRest` the caller asserts that no client operation is

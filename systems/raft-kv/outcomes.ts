@@ -51,7 +51,7 @@ export const RAFT_KV_OUTCOMES: readonly OutcomeRow[] = [
   {
     error: 'connection-lost',
     completion: 'info',
-    source: 'the node was killed while it held the request: it may have been proposed',
+    source: 'the node was killed or exited while it held the request: it may have been proposed',
   },
   {
     error: 'deadline',

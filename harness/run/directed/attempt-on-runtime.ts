@@ -72,8 +72,6 @@ export type AttemptTrace = {
   readonly retrying: Retrying
   readonly warnings: readonly string[]
   readonly conductor: ScriptConductor
-  /** The caller must end this watch before it stops the servers. */
-  readonly servers: ServerWatch
   readonly closing: ClosingReads | undefined
   readonly stall: Stall | undefined
   readonly hasProbed: boolean
@@ -87,11 +85,8 @@ export function watchServers({
   return new ServerWatch({ scenario: spec, system }, runtime.cluster.nodes, system.runtime !== 'sim')
 }
 
-/** A caller that passes its own `servers` can ask that watch even if the attempt throws. */
-export function* runAttemptOnRuntime(
-  parts: AttemptParts,
-  servers: ServerWatch = watchServers(parts),
-): Steps<AttemptTrace> {
+/** The caller can ask `servers` even if the attempt throws, and must end that watch before it stops the servers. */
+export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch): Steps<AttemptTrace> {
   const { scenario, system, spec, runtime, record, onStep } = parts
   const nodes = nodesOfScript(parts, runtime.cluster.nodes)
   // A family such as `lag` has a verb of its own, which a family of that name in this list would replace.
@@ -142,7 +137,7 @@ export function* runAttemptOnRuntime(
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
   const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
-  return { notes, isScriptDone, conductor, servers, closing, ...summaryOfStops(stops, warnings, closing, watch) }
+  return { notes, isScriptDone, conductor, closing, ...summaryOfStops(stops, warnings, closing, watch) }
 }
 
 /** A real server does not come back by itself, so it would fail the attempt although its exit is accepted. */

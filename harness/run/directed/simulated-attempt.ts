@@ -16,7 +16,7 @@ import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import { type Attempted, hasReleasedSeeds } from './attempt-clients.ts'
 import { writeAttempt, writeSpec } from './attempt-files.ts'
-import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
+import { type AttemptParts, runAttemptOnRuntime, watchServers } from './attempt-on-runtime.ts'
 import { type FinishedAttempt, type Judgement, judgeAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
@@ -54,24 +54,26 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const beganUnready = !cluster.ready()
   const runtime = new SimRuntime(cluster)
-  const { notes, reasons, isScriptDone, warnings, conductor, servers, closing, stall, ...script } = runtime.run(
-    runAttemptOnRuntime({
-      ...parts,
-      seed,
-      runtime,
-      record(op) {
-        builder.add(op)
-        if (!isClosing) shorter.add(op)
-      },
-      onClosing() {
-        runtime.close()
-        isClosing = true
-      },
-      areLogsContradictory,
-      isConvicted: () => (cluster.failures?.() ?? []).length > 0 || areLogsContradictory(),
-      beganUnready,
-    }),
-  )
+  const servers = watchServers({ ...parts, runtime })
+  servers.noteEarlier(cluster.exitsAtStart)
+  const attempt: AttemptParts = {
+    ...parts,
+    seed,
+    runtime,
+    record(op) {
+      builder.add(op)
+      if (!isClosing) shorter.add(op)
+    },
+    onClosing() {
+      runtime.close()
+      isClosing = true
+    },
+    areLogsContradictory,
+    isConvicted: () => (cluster.failures?.() ?? []).length > 0 || areLogsContradictory(),
+    beganUnready,
+  }
+  const trace = runtime.run(runAttemptOnRuntime(attempt, servers))
+  const { notes, reasons, isScriptDone, warnings, conductor, closing, stall, ...script } = trace
   runtime.close()
   conductor.assertNoBreach()
   const raft = cluster.raftEvidence?.(true) ?? NOTHING

@@ -40,6 +40,8 @@ function answerOf(completion: ClientOp | undefined): string {
   if (completion === undefined) return 'got no answer'
   const { type, f, value, error } = completion
   if (CLIENT_GAVE_UP.includes(error?.code ?? '')) return 'got no answer before its deadline'
+  // The simulator's message speaks of a kill even if the node exited by itself. It cannot change, because a seed keeps its history.
+  if (error?.code === 'connection-lost') return 'lost its connection before an answer came'
   if (type !== 'ok')
     return error === undefined ? 'ended with an error' : `ended with the error “${gist(error.message)}”`
   if (f === 'read' || f === 'read-local') return `returned ${JSON.stringify(Array.isArray(value) ? value[1] : value)}`

@@ -53,6 +53,7 @@ class SimDriver {
         drive.conditions?.note(...action)
       },
     )
+    drive.servers?.noteEarlier(cluster.exitsAtStart)
     drive.servers?.begin(this.host)
     if (cluster.leader !== undefined) this.#sampleLeader()
   }

@@ -8,7 +8,10 @@ import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
 export type Life = {
   readonly startNs: number
   readonly exitNs: number
-  /** When ordeal learned of the exit. Unlike `exitNs`, it does not depend on the clock of a remote engine. */
+  /**
+   * When ordeal learned of the exit. Unlike `exitNs`, it does not depend on the clock of a remote engine. It is negative if the exit
+   * came before the history began.
+   */
   readonly reportedNs: number
   /** When the node last served a request, in this life or an earlier one. It is absent if that cannot be observed. */
   readonly servedNs: number | undefined

@@ -48,7 +48,9 @@ function exitDoubt(exits: readonly Exit[], logs: string | undefined): Doubt {
   const first = exits[0] as Exit
   const often = exits.length === 1 ? '' : ` ${exits.length} times, first`
   const how = first.ending?.how === undefined ? '' : ` with ${first.ending.how}`
-  const sentence = `${first.node} exited${often} at ${(first.exitNs / 1e9).toFixed(1)} s${how}, and no fault explains that`
+  const ended =
+    first.reportedNs < 0 ? `${how} before the history began` : ` at ${(first.exitNs / 1e9).toFixed(1)} s${how}`
+  const sentence = `${first.node} exited${often}${ended}, and no fault explains that`
   return { ...because('unexpected-exit', sentence), ...logOf(first, logs) }
 }
 

@@ -68,6 +68,12 @@ export class ServerWatch {
     })
   }
 
+  /** The caller passes the exits that came before the watch began. No fault of this history can explain them. */
+  noteEarlier(exits: readonly WatchedEvent[] = []): void {
+    const life = { startNs: -Infinity, exitNs: 0, reportedNs: -Infinity, servedNs: undefined, wasServing: true }
+    for (const exit of exits) this.#servers.get(exit.node)?.lives.push({ ...exit, ...life })
+  }
+
   /** The caller passes each action on the cluster, once it has returned. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
     this.restarts.note(step, beganNs)

@@ -131,6 +131,7 @@ function clusterOf(
     wakeFirstAt: (timeNs, wake) => world.timeline.pushFirst(startUs + Math.ceil(timeNs / 1000), { type: 'wake', wake }),
     ready: () => isReady(system, world),
     watch: (watched, notify) => world.watches.add(watched, notify),
+    exitsAtStart: world.watches.endStart(),
     findValues: (values, only = world.nodes) =>
       only.flatMap((node) => {
         const { disk } = world.process(node)

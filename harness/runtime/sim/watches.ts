@@ -10,6 +10,7 @@ export class Watches {
   readonly #traffic: SimTraffic | undefined
   readonly #ofProcesses: { readonly on: 'start' | 'exit'; readonly notify: Notify }[] = []
   readonly #ofMarks: { readonly name: string; readonly notify: Notify }[] = []
+  #exitsAtStart: WatchedEvent[] | undefined = []
 
   constructor(traffic: SimTraffic | undefined) {
     this.#traffic = traffic
@@ -32,11 +33,20 @@ export class Watches {
     return this.#traffic !== undefined
   }
 
+  /** Returns the exits so far, and keeps no later ones. */
+  endStart(): readonly WatchedEvent[] {
+    const exits = this.#exitsAtStart ?? []
+    this.#exitsAtStart = undefined
+    return exits
+  }
+
   reportMark(mark: string, { name: node }: Process): void {
     for (const { name, notify } of this.#ofMarks) if (name === mark) notify({ node })
   }
 
   report(event: 'start' | 'exit', { name }: Process, ending?: ExitDetails): void {
-    for (const { on, notify } of this.#ofProcesses) if (on === event) notify({ node: name, ...(ending && { ending }) })
+    const seen = { node: name, ...(ending && { ending }) }
+    if (event === 'exit') this.#exitsAtStart?.push(seen)
+    for (const { on, notify } of this.#ofProcesses) if (on === event) notify(seen)
   }
 }

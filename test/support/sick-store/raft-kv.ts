@@ -15,6 +15,28 @@ export const crashing = {
   }),
 }
 
+/** One node panics while the new cluster starts, and works once the simulator has started it again. */
+export const crashingAtFirst = {
+  ...RAFT_KV,
+  name: 'crashing-at-first',
+  step: (state, event, context) => ({
+    ...RAFT_KV.step(state, event, context),
+    ...(context.node === 'n3' && context.life === 1 && { effects: [{ type: 'exit', reason: 'panic: no peers' }] }),
+  }),
+}
+
+/** A leader panics at the moment when it steps down, and so leaves its open requests unanswered. */
+export const crashingLeader = {
+  ...RAFT_KV,
+  name: 'crashing-leader',
+  step(state, event, context) {
+    const wasLeader = state.role.type === 'leader'
+    const next = RAFT_KV.step(state, event, context)
+    const hasSteppedDown = wasLeader && next.state.role.type !== 'leader'
+    return hasSteppedDown ? { ...next, effects: [{ type: 'exit', reason: 'panic: stepped down' }] } : next
+  },
+}
+
 /** The nodes that have restarted in the cluster that was started last. */
 const restarted = new Set()
 

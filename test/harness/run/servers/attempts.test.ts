@@ -8,7 +8,7 @@ import { kill, pause, ready, resume, SCRIPT_KEY, start, succeed } from '../../..
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
 import { guarantee } from '../../../../harness/vitest.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
-import { crashing, readOnly } from '../../../support/sick-store/raft-kv.ts'
+import { crashing, crashingAtFirst, crashingLeader, readOnly } from '../../../support/sick-store/raft-kv.ts'
 
 const PANIC = 'panic: bad index'
 /** Each test says here which executions of the script restart a node, and which ones miss their situation. */
@@ -35,7 +35,7 @@ const restarts = {
     if (words.includes('miss')) throw new NotReached('it was too late', { triesMax: 1 })
   },
 }
-addParts([crashing, readOnly, restarts], import.meta.filename)
+addParts([crashing, crashingAtFirst, crashingLeader, readOnly, restarts], import.meta.filename)
 
 const guarantees = (...words) => guaranteesOn('crashing', ...words)
 
@@ -62,6 +62,18 @@ describe('an attempt with an unexplained exit', () => {
     for (const xml of [read(out, 'guarantees.xml'), read(folder, 'junit.xml')])
       expect(xml).toMatch(/<error [^>]*type="unexpected-exit".*panic: bad index/s)
     expect(await ordealHere(['check', folder])).toMatchObject({ exitCode: 5, stdout: expect.stringContaining(PANIC) })
+  })
+
+  it('is unknown even if the exit came while the cluster started', async () => {
+    const { exitCode, stdout } = await guaranteesOn('crashing-at-first', 'restarts:usual')
+    expect([exitCode, stdout]).toEqual([5, expect.stringMatching(/n3 exited before the.*n3 log: panic: no peers/s)])
+  })
+
+  it('does not claim in its steps that the server was killed', async () => {
+    const { folders } = await guaranteesOn('crashing-leader', 'uncommitted-write-rolled-back:leader-alone')
+    const steps = JSON.stringify(JSON.parse(read(folders[0], 'record.json')).sequence)
+    expect(steps).toContain('at n2 lost its connection before an answer came')
+    expect(steps).not.toContain('killed before')
   })
 
   it('keeps its verdict if an earlier release stored it', async () => {

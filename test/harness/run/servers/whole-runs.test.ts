@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { doubtsOf } from '../../../../harness/core/doubts/doubt.ts'
 import { run } from '../../../../harness/run-from-code.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
-import { crashing } from '../../../support/sick-store/raft-kv.ts'
+import { crashing, crashingAtFirst } from '../../../support/sick-store/raft-kv.ts'
 
 const ran = (options) =>
   run({
@@ -26,6 +26,12 @@ describe('a simulated run', () => {
     ])
     for (const only of [[], ['--checker', 'linearizability']])
       expect(JSON.parse((await ordealHere(['check', directory, '--json', ...only])).stdout).verdict).toBe('unknown')
+  })
+
+  it('does not pass if a node crashes while the cluster starts', async () => {
+    expect(doubtsOf((await ran({ system: crashingAtFirst })).record)).toMatchObject([
+      { sentence: expect.stringMatching(/^n3 exited before the history began,/), log: { lines: ['panic: no peers'] } },
+    ])
   })
 
   it('passes if a failed sync ends a node, and its reports count that exit', async () => {
