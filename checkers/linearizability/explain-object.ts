@@ -13,6 +13,7 @@ import { type Difference, listDifference, listExcerpt } from './anomalies/list-d
 import { lostElement } from './anomalies/lost-element.ts'
 import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
+import { missedInLongKey } from './proven-loss.ts'
 import { confirmsLoss } from './recheck-loss.ts'
 
 /** The sentence names at most this many operations, the last ones. The witness lists all of them. */
@@ -31,7 +32,8 @@ export function explainObject(
   final: number,
 ): KnownAnomaly {
   const { model, explanationSteps = Number.POSITIVE_INFINITY } = historyModel
-  const [found] = namedInObject(history, historyModel, keyHistory, final)
+  const found =
+    namedInObject(history, historyModel, keyHistory, final)[0] ?? missedInLongKey(history, historyModel, keyHistory)
   if (found !== undefined) return found
   const { key, operations } = keyHistory
   const { core, answers } = explainViolation(model, operations, violation, {
@@ -69,9 +71,8 @@ export function namedInObject(
   keyHistory: KeyHistory,
   final: number,
 ): readonly KnownAnomaly[] {
-  const { name } = historyModel.model
-  const list = name === 'list-append' ? asPlainList(keyHistory) : undefined
-  const collection = name === 'set' ? keyHistory : list
+  const collection = plainCollection(historyModel, keyHistory)
+  const list = historyModel.model.name === 'list-append' ? collection : undefined
   const isLoss = collection !== undefined && confirmsLoss(final, historyModel, collection)
   return [isLoss && lostElement(history, collection), list && duplicateElement(history, list)].flatMap(
     (each) => each || [],
@@ -98,6 +99,12 @@ export function withoutNamedElements(historyModel: HistoryModel, keyHistory: Key
     return { ...original, output: list ? (original.output as ListStep[]).map(([f, key]) => [f, key, rest]) : rest }
   })
   return { ...keyHistory, operations }
+}
+
+/** Returns the operations of a set or a list as plain reads and writes, and undefined for other objects. */
+export function plainCollection({ model }: HistoryModel, keyHistory: KeyHistory): KeyHistory | undefined {
+  if (model.name === 'list-append') return asPlainList(keyHistory)
+  return model.name === 'set' ? keyHistory : undefined
 }
 
 /** Turns the model's one-step list transactions back into reads and appends. Returns undefined if any has more steps. */

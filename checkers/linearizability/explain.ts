@@ -12,6 +12,7 @@ import { lostValue } from './anomalies/lost-value.ts'
 import { describerOf, operationText, subject } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
+import { missedInLongKey } from './proven-loss.ts'
 import { confirmsLoss } from './recheck-loss.ts'
 import { allowingStaleReads } from './stale-reads.ts'
 import { cutAfter, minimize } from './witness.ts'
@@ -43,6 +44,8 @@ export function explain(
   if (lost !== undefined)
     return { ...anomalyOf(history, keyHistory, lost), formerName: named?.name ?? 'nonlinearizable' }
   if (named !== undefined) return anomalyOf(history, keyHistory, named)
+  const missed = missedInLongKey(history, historyModel, keyHistory)
+  if (missed !== undefined) return missed
   const anomaly = anomalyOf(history, keyHistory, unnamed(suspect, violation, minimize(historyModel, prefix, budget)))
   // A history without phases is another tool's, and gets the same names in every format (checkers/files/register.ts).
   if (finalPhaseStart(history) === undefined || !isOnlyStale(suspect, budget)) return anomaly

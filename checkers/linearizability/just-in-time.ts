@@ -28,6 +28,12 @@ type Configuration<State> = {
   readonly appliedForEver: readonly number[]
 }
 
+/**
+ * The cost of a step grows with the state and with the operations of unknown outcome. So the search also ends once it has handled this
+ * many characters and operations for each step of its limit, which bounds its time and its memory.
+ */
+const WORK_PER_STEP = 50
+
 /** Decides linearizability. States must be plain data, because they are compared by their JSON text. */
 export function justInTime<State, Input, Output>(
   model: Pick<Model<State, Input, Output>, 'init' | 'step'>,
@@ -36,6 +42,7 @@ export function justInTime<State, Input, Output>(
 ): JustInTimeAnswer {
   const open = new Set<number>()
   let steps = 0
+  let work = 0
   let configurations: readonly Configuration<State>[] = [{ state: model.init, applied: [], appliedForEver: [] }]
 
   /**
@@ -56,11 +63,12 @@ export function justInTime<State, Input, Output>(
       }
       for (const next of open) {
         if (from.applied.includes(next) || from.appliedForEver.includes(next)) continue
-        if (++steps > stepsMax) return undefined
+        if (++steps > stepsMax || work + seen.work > stepsMax * WORK_PER_STEP) return undefined
         const to = apply(from, next)
         if (to !== undefined && seen.add(to)) waiting.push(to)
       }
     }
+    work += seen.work + reached.work
     return reached.all
   }
 
@@ -93,6 +101,7 @@ export function justInTime<State, Input, Output>(
  */
 class Leading<State> {
   readonly #byName = new Map<string, Configuration<State>[]>()
+  work = 0
 
   /**
    * Adds a state of the search. Returns false if the set already holds an equal one, or one that differs only in having
@@ -102,6 +111,7 @@ class Leading<State> {
     const name = JSON.stringify([configuration.state, configuration.applied])
     const alike = this.#byName.get(name) ?? []
     const used = new Set(configuration.appliedForEver)
+    this.work += name.length + (alike.length + 1) * (used.size + 1)
     if (alike.some(({ appliedForEver }) => appliedForEver.every((each) => used.has(each)))) return false
     this.#byName.set(name, [...alike, configuration])
     return true

@@ -23,11 +23,12 @@ import { conclusiveReadsFrom, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { subject } from './anomalies/sentences.ts'
 import { LINEARIZABILITY_ANOMALIES } from './declared.ts'
 import { explain } from './explain.ts'
-import { explainObject, namedInObject, withoutNamedElements } from './explain-object.ts'
+import { explainObject, namedInObject, plainCollection, withoutNamedElements } from './explain-object.ts'
 import { hiddenInRegisters } from './hidden-anomalies.ts'
 import { type HistoryModel, isOfRegister, type KeyHistory } from './history-model.ts'
 import { findModel, MODEL_NAMES } from './models/index.ts'
-import { confirmsLoss } from './recheck-loss.ts'
+import { budgetAfterLoss, hasMissedWrite, withoutSearch } from './proven-loss.ts'
+import { confirmsLoss, lostElements } from './recheck-loss.ts'
 import { splitHistory } from './split-history.ts'
 import { withoutUnseen } from './unseen.ts'
 import { watchLinearizability } from './watch.ts'
@@ -54,10 +55,19 @@ export const linearizability: Checker = {
     if (historyModel === undefined) return undecided(NAME, because('unreadable-history', unknownModel(run)))
     let final: number | undefined
     const finalReads = () => (final ??= conclusiveReadsFrom(history, run))
-    const searched = search(history, run, historyModel, budget, (all) => worthReporting(all, historyModel, finalReads))
+    let lost = 0
+    const searched = search(history, run, historyModel, budget, {
+      keep: (all) => worthReporting(all, historyModel, finalReads),
+      onLoss(keyHistory) {
+        const collection = plainCollection(historyModel, keyHistory)
+        if (collection !== undefined) lost += lostElements(finalReads(), collection).length
+      },
+    })
     if (typeof searched === 'string')
       return undecided(NAME, because('unreadable-history', `the model ${historyModel.name} cannot read ${searched}`))
-    return conclude(history, historyModel, searched, budget, finalReads)
+    const result = conclude(history, historyModel, searched, budget, finalReads)
+    const isCounted = lost > 0 && result.anomalies.some(({ name }) => name === 'lost-write')
+    return isCounted ? { ...result, totals: { lost, isLowerBound: true } } : result
   },
 }
 
@@ -71,23 +81,37 @@ type Searched = {
   isAnswered: boolean
 }
 
-/** Searches one part after another, and holds on only to the violations that `keep` returns. A string describes an unreadable op. */
+type SearchRules = {
+  /** Returns the violations that the search holds on to. */
+  keep(violations: readonly Violated[]): readonly Violated[]
+  /** If this is given, a key whose reads prove a loss is passed to it, and cuts the search of all later keys short. */
+  onLoss?(keyHistory: KeyHistory): void
+}
+
+/** Searches one part after another. A string describes an unreadable op. */
 function search(
   history: History,
   run: RunFacts,
   historyModel: HistoryModel,
   budget: Budget,
-  keep: (violations: readonly Violated[]) => readonly Violated[],
+  { keep, onLoss }: SearchRules,
 ): Searched | string {
   const counts = { keys: 0, operations: 0, steps: 0, violatedKeys: 0, operationsLeftOut: 0 }
   const found: Searched = { counts, openKeys: [], violations: [], isAnswered: false }
+  let hasLoss = false
   for (const part of partsOf(history)) {
     const split = splitHistory(part, historyModel, outsideModelOf(run))
     if (split.type === 'problem') return split.problem
     const keys = split.keys.map((keyHistory) => withoutUnseen(keyHistory, historyModel))
     counts.operations += split.keys.reduce((sum, { operations }) => sum + operations.length, 0)
     const left = budget.steps - counts.steps + (part === history ? 0 : STEPS_PER_OPERATION * counts.operations)
-    const { outcomes, steps } = checkKeys(historyModel, keys, { ...budget, steps: Math.min(left, budget.steps) })
+    for (const keyHistory of keys) {
+      if (onLoss === undefined || !hasMissedWrite(historyModel, keyHistory)) continue
+      onLoss(keyHistory)
+      hasLoss = true
+    }
+    const share = { ...budget, steps: Math.max(0, Math.min(left, budget.steps)) }
+    const { outcomes, steps } = (hasLoss ? checkAfterLoss : checkKeys)(historyModel, keys, share)
     const violations = violationsIn(outcomes)
     counts.keys += keys.length
     counts.steps += steps
@@ -97,8 +121,10 @@ function search(
     found.violations = keep([...found.violations, ...violations])
     found.isAnswered ||= keys.some(({ operations }) => operations.some((each) => each.return !== undefined))
     for (const { keyHistory, outcome } of outcomes)
-      if (outcome.type === 'undecided')
-        found.openKeys.push({ key: keyHistory.key, operations: keyHistory.operations.length, limit: outcome.budget })
+      if (outcome.type === 'undecided') {
+        const limit = hasLoss ? 'loss' : outcome.budget
+        found.openKeys.push({ key: keyHistory.key, operations: keyHistory.operations.length, limit })
+      }
   }
   return found
 }
@@ -106,7 +132,9 @@ function search(
 /** Returns the earliest violations, and the first later one that looks like a lost write, which lesser anomalies must not hide. */
 function worthReporting(all: readonly Violated[], model: HistoryModel, finalReads: () => number): readonly Violated[] {
   const sorted = all.toSorted((a, b) => failedReturn(a) - failedReturn(b))
-  const suspect = sorted.slice(ANOMALIES_MAX).find(({ keyHistory }) => confirmsLoss(finalReads(), model, keyHistory))
+  const suspect = sorted
+    .slice(ANOMALIES_MAX)
+    .find(({ keyHistory }) => confirmsLoss(finalReads(), model, plainCollection(model, keyHistory) ?? keyHistory))
   return sorted.slice(0, ANOMALIES_MAX).concat(suspect ?? [])
 }
 
@@ -122,7 +150,7 @@ function violationsIn(outcomes: readonly KeyOutcome[]): readonly Violated[] {
 
 function findHidden(history: History, run: RunFacts): HiddenAnomalies {
   const historyModel = findModel(run.model)
-  const searched = historyModel && search(history, run, historyModel, DEFAULT_BUDGET, (all) => all)
+  const searched = historyModel && search(history, run, historyModel, DEFAULT_BUDGET, { keep: (all) => all })
   invariant(
     historyModel !== undefined && typeof searched === 'object',
     'the model can read a history that it found invalid',
@@ -217,6 +245,12 @@ function failedReturn({ keyHistory, violation }: Violated): number {
 }
 
 function limitReached(openKeys: readonly Undecided[], budget: Budget): Doubt {
+  const cut = openKeys.find(({ limit }) => limit === 'loss')
+  if (cut !== undefined)
+    return because(
+      'search-limit',
+      `${subject(cut.key)} is undecided: its search was cut short, because another key misses a write`,
+    )
   const late = openKeys.find(({ limit }) => limit === 'aborted')
   if (late !== undefined)
     return because(
@@ -242,6 +276,17 @@ function unknownModel({ model = '' }: RunFacts): string {
 }
 
 type KeyOutcome = { readonly keyHistory: KeyHistory; readonly outcome: CheckOutcome }
+type KeyOutcomes = { readonly outcomes: readonly KeyOutcome[]; readonly steps: number }
+
+function checkAfterLoss(historyModel: HistoryModel, keys: readonly KeyHistory[], budget: Budget): KeyOutcomes {
+  const outcomes = new Map(keys.map((keyHistory) => [keyHistory, withoutSearch(historyModel, keyHistory)]))
+  const hard = keys.filter((keyHistory) => outcomes.get(keyHistory) === undefined)
+  let steps = [...outcomes.values()].reduce((sum, outcome) => sum + (outcome?.steps ?? 0), 0)
+  const searched = checkKeys(historyModel, hard, budgetAfterLoss(budget, hard))
+  for (const { keyHistory, outcome } of searched.outcomes) outcomes.set(keyHistory, outcome)
+  steps += searched.steps
+  return { outcomes: keys.map((keyHistory) => ({ keyHistory, outcome: outcomes.get(keyHistory) ?? NOT_BEGUN })), steps }
+}
 
 /**
  * Shares one budget of steps among many keys. The smallest keys go first, each with an equal share of what is left, so
@@ -249,11 +294,7 @@ type KeyOutcome = { readonly keyHistory: KeyHistory; readonly outcome: CheckOutc
  * least doubles. Only one search holds memory at a time, so each may use the whole memory budget. The outcomes are in
  * the order of `keys`.
  */
-export function checkKeys(
-  { model }: HistoryModel,
-  keys: readonly KeyHistory[],
-  budget: Budget,
-): { readonly outcomes: readonly KeyOutcome[]; readonly steps: number } {
+export function checkKeys({ model }: HistoryModel, keys: readonly KeyHistory[], budget: Budget): KeyOutcomes {
   const outcomes = new Map<KeyHistory, CheckOutcome>()
   let open = [...keys].sort((a, b) => a.operations.length - b.operations.length)
   let left = budget.steps

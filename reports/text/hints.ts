@@ -14,9 +14,11 @@ export function hints(record: RunRecord): readonly string[] {
     version !== undefined ||
     attached !== undefined ||
     (record.versions['image'] ?? record.versions['servers']) !== undefined
+  // A run that was cut off before it wrote its record has no versions, so nothing says where it ran.
+  const isSimulated = !inContainers && Object.keys(record.versions).length > 0
   const isShort = record.results.some(({ checker }) => checker === LENGTH_CHECKER)
   if (record.verdict === 'invalid') {
-    if (!inContainers && !isShort && record.interruptedNs === undefined) {
+    if (isSimulated && !isShort && record.interruptedNs === undefined) {
       const makesSure = record.replay.startsWith('ordeal run') && record.confirmation?.reruns === undefined
       found.push(
         `The simulator repeats this run exactly: the replay shows the same witness${makesSure ? '. --confirm 1 verifies it' : ''}.`,

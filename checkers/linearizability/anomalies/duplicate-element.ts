@@ -8,7 +8,7 @@ import { subject } from './sentences.ts'
 export function duplicateElement(history: History, { key, operations }: KeyHistory): KnownAnomaly | undefined {
   const appends = Map.groupBy(operations, ({ input }): unknown => (input.f === 'append' ? input.value : undefined))
   for (const { input, output, call } of operations) {
-    if (input.f !== 'read' || !Array.isArray(output)) continue
+    if (input.f !== 'read' || !Array.isArray(output) || new Set(output).size === output.length) continue
     for (const [element, { length }] of Map.groupBy(output, (each) => each)) {
       const [append, another] = appends.get(element) ?? []
       if (length === 1 || append === undefined || another !== undefined) continue

@@ -45,32 +45,11 @@ function translation(
   if ('refused' in translated) return { type: 'refused' }
   const { input, output, keys = [] } = translated
   const operation = { type: 'operation', input, ...(answered === undefined ? {} : { output }) } as const
-  if (severalKeys !== 'refused') return operation
+  if (severalKeys !== 'refused' || f !== 'txn') return operation
   const [key] = keys
   if (key === undefined || keys.length > 1)
     return problem(`a transaction on ${keys.length} keys; the model judges each key by itself`)
   return { ...operation, key: String(key) }
-}
-
-/**
- * Extends `list-append` to clients without transactions, by treating `append v` and `read` as transactions of one
- * statement.
- */
-function withPlainList(listAppend: HistoryModel): HistoryModel {
-  return {
-    ...listAppend,
-    translate(f, asked, answered, process) {
-      if (f !== 'append' && f !== 'read') return listAppend.translate(f, asked, answered, process)
-      const step = (value: Json) => [[f === 'read' ? 'r' : f, 'list', value]]
-      const output = answered === undefined ? undefined : step(f === 'read' ? answered : asked)
-      const translation = listAppend.translate('txn', step(asked), output, process)
-      if (translation.type !== 'operation') return translation
-      // Drop the made-up key 'list' that was used above to build the transaction, so that the op's own key, if it has
-      // one, identifies the list.
-      const { key: _, ...operation } = translation
-      return operation
-    },
-  }
 }
 
 const REGISTERS: readonly HistoryModel[] = [registerModel, casRegisterModel, versionedRegisterModel]
@@ -88,8 +67,7 @@ export function findModel(name: string | undefined): HistoryModel | undefined {
   if (own !== undefined) return ownModel(own)
   if (name === fencedLockModel.name) return fencedLockModel
   const shipped = shippedModel(name)
-  if (shipped === undefined) return undefined
-  return name === 'list-append' ? withPlainList(objectModel(shipped)) : objectModel(shipped)
+  return shipped && objectModel(shipped)
 }
 
 /** Looks up a model by name. Throws UsageError UNKNOWN_MODEL. */

@@ -119,10 +119,11 @@ class Putters {
   }
 }
 
-function append(lists: Map<Item, number[]>, item: Item, index: number): void {
-  const list = lists.get(item)
-  if (list === undefined) lists.set(item, [index])
-  else list.push(index)
+/** Adds a member to the list that a map holds under this key. */
+export function append<Key, Member>(lists: Map<Key, Member[]>, key: Key, member: Member): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [member])
+  else list.push(member)
 }
 
 function listed(items: Items): readonly Item[] {

@@ -1,9 +1,10 @@
 /**
  * Finds a violation without a search, from one operation that saw something impossible, such as a value that nobody
- * wrote (contents.ts). It then checks the history before that operation's return, in case there is an earlier
+ * wrote (contents.ts), or that missed an acknowledged write (losses/). It then checks the history before that operation's return, in case there is an earlier
  * violation.
  */
 import { impossibleAnswer, impossibleText } from './contents.ts'
+import { findLoss } from './losses/find-loss.ts'
 import { describeState, ILLEGAL, type Model } from './model.ts'
 import type { Operation } from './operation.ts'
 import { proofWith } from './proof.ts'
@@ -13,7 +14,13 @@ import type { CheckOptions, CheckOutcome, Violation } from './result.ts'
  * Once an operation is known to have seen something impossible, the history before it is checked with this small
  * budget. That check may find an earlier violation or an order to report, but cannot change the verdict.
  */
-const BEFORE: CheckOptions = { steps: 20_000, bytes: 1 << 26 }
+const BEFORE = { steps: 20_000, bytes: 1 << 26 }
+
+/** A step may copy the whole state, which grows with the history. So the check before a loss is limited in steps times operations. */
+const WORK_BEFORE_LOSS = 2_000_000
+
+/** The operation `index` cannot be linearized. The history before it is checked with this many `steps`. */
+type Disproof = { readonly index: number; readonly proof: NonNullable<Violation['proof']>; readonly steps: number }
 
 type Check<State, Input, Output> = (
   model: Model<State, Input, Output>,
@@ -32,7 +39,7 @@ export function disprove<State, Input, Output>(
   members: readonly number[] | undefined,
   check: Check<State, Input, Output>,
 ): Omit<Violation, 'steps' | 'part'> | undefined {
-  const found = impossibleAnswer(model, operations, members)
+  const found = garbageIn(model, operations, members) ?? lossIn(model, operations, members)
   if (found === undefined) return undefined
   const { split: _, ...whole } = model
   const end = (operations[found.index] as Operation<Input, Output>).return as number
@@ -40,7 +47,7 @@ export function disprove<State, Input, Output>(
   const before = check(
     whole,
     source.map((index) => openAt(operations[index] as Operation<Input, Output>, end)),
-    BEFORE,
+    { ...BEFORE, steps: found.steps },
   )
   const inAll = (index: number) => source[index] as number
   if (before.type === 'violation') {
@@ -49,14 +56,37 @@ export function disprove<State, Input, Output>(
     return { type: before.type, failed: inAll(failed), deepest: deepest.map(inAll), deepestState, ...because }
   }
   const deepest = before.type === 'linearizable' ? before.order.map(inAll) : []
-  const proof = { operations: [found.index, ...found.put], sentence: impossibleText(found) }
   return {
     type: 'violation',
     failed: found.index,
     deepest,
     deepestState: stateAfter(model, operations, deepest),
-    proof,
+    proof: found.proof,
   }
+}
+
+function garbageIn<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation<Input, Output>[],
+  members: readonly number[] | undefined,
+): Disproof | undefined {
+  const found = impossibleAnswer(model, operations, members)
+  if (found === undefined) return undefined
+  const proof = { operations: [found.index, ...found.put], sentence: impossibleText(found) }
+  return { index: found.index, proof, steps: BEFORE.steps }
+}
+
+function lossIn<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  operations: readonly Operation<Input, Output>[],
+  members: readonly number[] | undefined,
+): Disproof | undefined {
+  const part = members?.map((index) => operations[index] as Operation<Input, Output>) ?? operations
+  const loss = findLoss(model, part)
+  if (loss === undefined) return undefined
+  const inAll = (index: number) => members?.[index] ?? index
+  const proof = proofWith({ operations: [...loss.writes, loss.read], sentence: loss.sentence }, inAll)
+  return { index: inAll(loss.read), proof, steps: Math.min(BEFORE.steps, Math.ceil(WORK_BEFORE_LOSS / part.length)) }
 }
 
 /**

@@ -39,6 +39,8 @@ export type { PairedOperation, PairedOperations } from './history/pair-events.ts
 export { problemWith } from './history/read-operations.ts'
 export { MalformedHistory, type NemesisEvent } from './history/recorded-event.ts'
 export { historyText, shortened } from './history-text.ts'
+export { findLoss } from './losses/find-loss.ts'
+export type { Loss } from './losses/loss.ts'
 export { type Deed, ILLEGAL, type Model } from './model.ts'
 export { type AppendLogInput, type AppendLogOutput, type AppendLogState, appendLog } from './models/append-log.ts'
 export { casRegister } from './models/cas-register.ts'

@@ -126,7 +126,7 @@ async function asOperationsShow(check: Check, isModelWanted: boolean): Promise<C
 }
 
 /**
- * A register history in ordeal's own format goes to all checkers. Other formats and data types get only the model's linearizability check,
+ * A history of registers or plain lists in ordeal's own format goes to all checkers. Other formats and data types get only the model's linearizability check,
  * as does a file that bends ordeal's format, for example with named clients or with keys inside the values.
  */
 async function asObject(check: Check): Promise<CheckedFile> {
@@ -147,7 +147,9 @@ function isForAllCheckers({ source, options: { model, initial, jobs }, isByModel
   // Only the search by a model has threads, and a gzipped file may ask for them.
   if (isByModelAlone || (source.isGzipped && jobs !== undefined)) return false
   const isRegister = MODELS.some(({ name, effect }) => name === model && effect !== undefined)
-  return source.isOwnFormat && initial === undefined && (model === undefined || isRegister || isOwnModel(model))
+  if (!source.isOwnFormat || initial !== undefined) return false
+  const isPlainList = model === 'list-append' && jobs === undefined && !/"f"\s*:\s*"txn"/.test(source.plainStart)
+  return model === undefined || isRegister || isPlainList || isOwnModel(model)
 }
 
 function chosen(result: CheckedFile): CheckedFile {

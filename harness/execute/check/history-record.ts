@@ -21,7 +21,7 @@ export function recordOfHistory(
   path: string,
   history: History,
   model: string | undefined,
-  only: readonly string[] = CHECKERS.map((checker) => checker.name),
+  only: readonly string[] = usualCheckers(),
   budget: Budget = DEFAULT_BUDGET,
   leftOut: readonly string[] = [],
 ): RunRecord {
@@ -34,6 +34,11 @@ export function recordOfHistory(
     leftOut,
     replay: `ordeal check ${quoted(path)}${model === undefined ? '' : ` --model ${model}`}`,
   })
+}
+
+/** `durable-writes` is the weaker substitute for `linearizability`, and would leave every file without final reads unknown. */
+function usualCheckers(): readonly string[] {
+  return CHECKERS.flatMap(({ name }) => (name === 'durable-writes' ? [] : name))
 }
 
 /** Makes a valid result unknown if no write took effect. A file names no workload, so the model decides which operations are writes. */

@@ -32,6 +32,24 @@ describe('ordeal check of a file', () => {
     expect((await ordealHere(['check', valid, '--model', 'stack', '--format', 'jepsen-edn'])).exitCode).toBe(0)
   })
 
+  it.each([
+    ['list-append', 'append', [1], []],
+    ['cas-register', 'write', 1, null],
+  ])('judges the operations that a workload of the model %s writes', async (model, f, seen, nothing) => {
+    const op = (type, f, value) => JSON.stringify({ process: 0, type, f, value, key: 'k' })
+    const final = JSON.stringify({ process: 'nemesis', type: 'info', f: 'phase', value: { phase: 'final' } })
+    const check = (...lines) =>
+      ordealHere([
+        'check',
+        fileOf([op('invoke', f, 1), op('ok', f, 1), ...lines, ''], 'history.jsonl'),
+        '--model',
+        model,
+      ])
+    expect((await check(op('invoke', 'read', null), op('ok', 'read', seen))).exitCode).toBe(0)
+    const lost = await check(final, op('invoke', 'read', null), op('ok', 'read', nothing))
+    expect(lost).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('Found: lost-write') })
+  })
+
   it('checks keys in threads with --workers, but refuses that option for a register history in the native format', async () => {
     const path = fileOf(STACK)
     const args = ['check', path, '--model', 'stack']

@@ -176,6 +176,14 @@ describe('the verbose report on a terminal', () => {
     expect(coloured.replace(/\u001b\[[\d;]*m/g, '')).toBe(textReport(record, history, PLAIN))
   })
 
+  it('does not take a run that was cut off before it wrote its versions for a simulated one', () => {
+    const { record, history } = invalidRun()
+    const scenario = { ...record.scenario, version: undefined }
+    const textWith = (versions) => textReport({ ...record, scenario, versions }, history, PLAIN)
+    expect(textWith({ ordeal: '0.7.0' })).toContain('The simulator repeats')
+    expect(textWith({})).not.toContain('The simulator repeats')
+  })
+
   it('marks an expected invalid run "as expected" and gives no hints, so that nobody tries to fix it', () => {
     const { record, history } = expecting(invalidRun(), true)
     const text = textReport(record, history, PLAIN)

@@ -79,10 +79,17 @@ export function translateAll(given: PairedOperations, shipped: ShippedModel, ini
   })
   const named = [...new Set(inFile.flatMap(({ keys = [] }) => keys))]
   refuseKeysThatLookAlike(named, (key) => happened[inFile.findIndex(({ keys = [] }) => keys.includes(key))])
-  const earlier = earlierOperations(shipped, initial, keying === 'none' ? undefined : named, named)
+  // The initial state of a model with transactions names its keys itself.
+  const earlierKeying = keying === 'none' || shipped.severalKeys !== undefined ? 'none' : 'field'
+  if (initial !== undefined && shipped.severalKeys !== undefined && inFile.some(({ keys }) => keys === undefined))
+    throw new MalformedHistory(
+      undefined,
+      `the first state of ${shipped.name} names keys, but the operations have none; give each a key`,
+    )
+  const earlier = earlierOperations(shipped, initial, earlierKeying === 'none' ? undefined : named, named)
   const paired = [...earlier, ...happened]
   const translations = [
-    ...earlier.flatMap((operation) => translate(operation, keying === 'none' ? 'none' : 'field', shipped) ?? []),
+    ...earlier.flatMap((operation) => translate(operation, earlierKeying, shipped) ?? []),
     ...inFile,
   ]
   const whole = shipped.severalKeys === 'whole' && translations.some(({ keys = [] }) => keys.length !== 1)
@@ -176,7 +183,14 @@ function keyingOf(paired: readonly PairedOperation[], shipped: ShippedModel): Ke
   const first = paired[0]
   if (first === undefined) return 'none'
   const { key } = first.invocation
-  if (shipped.severalKeys !== undefined) {
+  const isTransaction = ({ invocation }: PairedOperation) => invocation.f === 'txn'
+  if (shipped.severalKeys !== undefined && paired.some(isTransaction)) {
+    const plain = paired.find((each) => !isTransaction(each) && Object.hasOwn(shipped.functions, each.invocation.f))
+    if (plain !== undefined)
+      throw malformed(
+        plain.invocation,
+        `a plain ${plain.invocation.f} among transactions; write it as a txn of one step`,
+      )
     if (key === undefined) return 'none'
     throw malformed(first.invocation, 'a transaction names its keys itself; it has none beside it')
   }
@@ -240,7 +254,7 @@ function translate(operation: PairedOperation, keying: Keying, shipped: ShippedM
   if ('problem' in translated) throw malformed(completion ?? invocation, `${f}: ${translated.problem}`)
   if ('refused' in translated) return undefined
   const { input, output, keys = key === undefined ? undefined : [key] } = translated
-  if (shipped.severalKeys === 'refused' && keys?.length !== 1)
+  if (shipped.severalKeys === 'refused' && f === 'txn' && keys?.length !== 1)
     throw malformed(
       invocation,
       `a transaction on ${keys?.length ?? 0} keys: ${shipped.name} is judged key by key, and a transaction is never split`,

@@ -18,7 +18,12 @@ export type ListStep =
   | readonly [f: 'append', key: string | number, value: Scalar]
   | readonly [f: 'r', key: string | number, value: readonly Scalar[] | null]
 
-export type ListAppendInput = { readonly f: 'txn'; readonly value: readonly ListStep[] }
+export type ListAppendInput = {
+  readonly f: 'txn'
+  readonly value: readonly ListStep[]
+  /** This is set if the history recorded the only step as a plain `append` or `read`, so that it is described in that way. */
+  readonly isPlain?: boolean
+}
 
 export const listAppend: Model<Items, ListAppendInput, readonly ListStep[]> = {
   name: 'list-append',
@@ -40,13 +45,20 @@ export const listAppend: Model<Items, ListAppendInput, readonly ListStep[]> = {
   viable,
   decide: decideListAppend,
   describe: (input, output) =>
-    `txn ${input.value
-      .map(([f, key, value], at) => {
-        if (f === 'append') return `append ${key} ${value}`
-        return `r ${key} -> ${output === undefined ? '?' : JSON.stringify(output[at]?.[2])}`
-      })
-      .join(', ')}${output === undefined ? ' -> ?' : ''}`,
+    input.isPlain
+      ? describePlain(input, output)
+      : `txn ${input.value
+          .map(([f, key, value], at) => {
+            if (f === 'append') return `append ${key} ${value}`
+            return `r ${key} -> ${output === undefined ? '?' : JSON.stringify(output[at]?.[2])}`
+          })
+          .join(', ')}${output === undefined ? ' -> ?' : ''}`,
   describeState: describeItems,
+}
+
+function describePlain({ value: [step] }: ListAppendInput, output: readonly ListStep[] | undefined): string {
+  if (step?.[0] === 'append') return `append ${step[2]}${output === undefined ? ' -> ?' : ''}`
+  return `read -> ${output === undefined ? '?' : JSON.stringify(output[0]?.[2])}`
 }
 
 function seenBy(step: ListStep | undefined): Items | undefined {

@@ -6,7 +6,7 @@ import { listAppend } from '../models/list-append.ts'
 import { multiRegister } from '../models/multi-register.ts'
 import { excerpt, isScalar, type Value } from '../value.ts'
 import { afterTransactions } from './first-states.ts'
-import { isName, type Shape } from './shapes.ts'
+import { acknowledged, isName, nothing, type Shape, scalar, scalars } from './shapes.ts'
 import type { Recorded, ShippedModel, Translated } from './shipped-model.ts'
 
 type Step = readonly [f: string, key: string | number, value: Value]
@@ -14,6 +14,8 @@ type Step = readonly [f: string, key: string | number, value: Value]
 const SHORT: { readonly [f: string]: string } = { read: 'r', write: 'w' }
 
 const steps: Shape = { says: 'a list of steps [f, key, value]', fits: (value) => stepsOf(value) !== undefined }
+
+const listOrNull: Shape = { says: `${scalars.says} or null`, fits: (value) => value === null || scalars.fits(value) }
 
 export const TRANSACTIONS: readonly ShippedModel[] = [
   {
@@ -33,20 +35,28 @@ export const TRANSACTIONS: readonly ShippedModel[] = [
   },
   {
     name: listAppend.name,
-    summary: 'a list, in transactions on one key: txn of [append, key, value] and [r, key, list]',
+    summary: 'a list: append and read, or txn of [append, key, value] and [r, key, list] on one key',
     model: listAppend,
-    functions: { txn: { asked: steps, answered: steps } },
+    functions: {
+      txn: { asked: steps, answered: steps },
+      append: { asked: scalar, answered: acknowledged },
+      read: { asked: nothing, answered: listOrNull },
+    },
     translate: (recorded) =>
-      transaction(recorded, {
-        append: isScalar,
-        r: (value) => value === null || (Array.isArray(value) && value.every(isScalar)),
-      }),
+      recorded.f === 'txn' ? transaction(recorded, { append: isScalar, r: listOrNull.fits }) : singleStep(recorded),
     severalKeys: 'refused',
     initial: afterTransactions('a map of lists by key', '{"x": [1, 2]}', (key, value) =>
       Array.isArray(value) && value.every(isScalar) ? value.map((item) => ['append', key, item]) : undefined,
     ),
   },
 ]
+
+/** A plain `append` or `read` is a transaction of one step. Its key is beside it, so the step's own key is only a placeholder. */
+function singleStep({ f, asked, answered }: Recorded): Translated {
+  const step = (value: Value): readonly Step[] => [[SHORT[f] ?? f, 'list', value]]
+  const input = { f: 'txn', value: step(asked), isPlain: true }
+  return answered === undefined ? { input } : { input, output: step(f === 'read' ? answered : asked) }
+}
 
 function transaction(
   { f, asked, answered }: Recorded,
