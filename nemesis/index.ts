@@ -13,6 +13,7 @@ import { cut, cutPort, lag, lagPort, resetConnections } from './families/cut.ts'
 import { backup, restore, wipe } from './families/data-mishaps.ts'
 import { disk, fullDisk, lyingDisk } from './families/disk.ts'
 import { gracefulStop } from './families/graceful-stop.ts'
+import { hold } from './families/hold.ts'
 import { exec, killProcess } from './families/inside-mishaps.ts'
 import { kill } from './families/kill.ts'
 import { members } from './families/members.ts'
@@ -68,7 +69,7 @@ export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   clientLag,
 ]
 
-/** The faults that imitate operators' mistakes, and those on a service's requests. They run only where a plan names them. */
+/** The faults that imitate operators' mistakes, those on a service's requests, and `hold`. They run only where a plan names them. */
 export const MISHAPS: readonly PlanFamily[] = [
   wipe,
   backup,
@@ -81,6 +82,7 @@ export const MISHAPS: readonly PlanFamily[] = [
   disconnect,
   failOutputs,
   backlog,
+  hold,
 ]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */

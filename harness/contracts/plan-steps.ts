@@ -56,6 +56,8 @@ export type StepOptions = {
   readonly at?: Time
   /** The event that the step waits for. The word 'it' then chooses the node of that event. */
   readonly when?: When
+  /** If true, the thread that writes the line of a `log` trigger waits there until the fault is in force. */
+  readonly exact?: boolean
   /** The delay before the action, from the event or else from the moment at which the step was reached. */
   readonly after?: Time
   /** The limit on each wait for the event, and for a node to have the role that the step names. The default is 30 s. */

@@ -121,4 +121,6 @@ export type DeclaredVerbs = {
   failOutputs(nodes: Nodes, options?: FaultOptions): Verb
   /** Sends your service (--app) up to 100 inputs at once. */
   backlog(nodes: Nodes, options?: FaultOptions): Verb
+  /** Holds the thread that writes the log line in `when`, while the rest of its server runs on. */
+  hold(nodes: Nodes, options?: FaultOptions): Verb
 }

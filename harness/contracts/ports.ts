@@ -14,9 +14,11 @@ import type {
 import type { CpuCheck, CpuStep } from '../core/faults/cpu-squeeze.ts'
 import type { DiskCheck, DiskStep, PowerStep } from '../core/faults/disk-faults.ts'
 import type { Grudge } from '../core/faults/fault.ts'
+import type { LinesCheck, LinesStep } from '../core/faults/held-lines.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/faults/link-quality.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { DataStep, InsideStep, MishapCheck, MishapStep, Obstacle } from '../core/faults/mishaps.ts'
+import type { MonotonicClockStep } from '../core/faults/monotonic-skew.ts'
 import type { RequestsCheck, RequestsStep } from '../core/faults/requests.ts'
 import type { ResetCheck, ResetStep } from '../core/faults/resets.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
@@ -95,6 +97,7 @@ export const PORTS = {
   'client-delay': { containers: 'direct', simulator: 'never', attached: true, affectsClients: true },
   resets: { containers: 'direct', simulator: 'never', attached: true },
   requests: { containers: 'never', simulator: 'never' },
+  lines: { containers: 'optional', simulator: 'never', takesNodesOut: true },
 } as const satisfies { readonly [port in PortName]: PortFacts }
 
 export const PORT_NAMES = Object.keys(PORTS) as readonly PortName[]
@@ -157,6 +160,7 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  * - shutdown: `request` sends each server its image's stop signal, which is usually SIGTERM, and waits until it has ended.
  *   A server that takes too long is killed.
  * - requests: only the instances of the user's service have it. See core/faults/requests.ts.
+ * - lines: stops one thread of a server at a log line. See core/faults/held-lines.ts.
  * - exec: `run` runs the command as root for each node whose server is running, in a temporary container that shares
  *   the server's process and network namespaces. The server is process 1 there. The family must undo the command's
  *   effects. A failing command ends the run.
@@ -182,16 +186,7 @@ export type PortStep =
   | { readonly port: 'messages'; readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | QualityStep
   | RateStep
-  | { readonly port: 'clock'; readonly do: 'set'; readonly nodes: readonly string[]; readonly ratePpm: number }
-  | {
-      readonly port: 'clock'
-      readonly do: 'jump'
-      readonly fault: number
-      readonly nodes: readonly string[]
-      readonly jumpUs: number
-    }
-  | { readonly port: 'clock'; readonly do: 'reset'; readonly nodes: readonly string[] }
-  | { readonly port: 'clock'; readonly do: 'end-jump'; readonly fault: number }
+  | MonotonicClockStep
   | WallClockStep
   | ClientLinksStep
   | ClientDelayStep
@@ -201,6 +196,7 @@ export type PortStep =
   | DataStep
   | InsideStep
   | RequestsStep
+  | LinesStep
   | { readonly port: 'admin'; readonly do: 'transfer'; readonly fault: number; readonly to: string }
   | { readonly port: 'admin'; readonly do: 'members'; readonly fault: number; readonly nodes: readonly string[] }
   | { readonly port: 'admin'; readonly do: 'end'; readonly fault: number }
@@ -246,6 +242,7 @@ export type PortCheck =
   | DiskCheck
   | MishapCheck
   | RequestsCheck
+  | LinesCheck
   | { readonly port: 'admin'; readonly fault: number }
   | { readonly port: 'version'; readonly fault: number }
 

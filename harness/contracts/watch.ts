@@ -1,27 +1,32 @@
 /** The contract through which the triggers of a plan see what happens in a cluster. */
+import type { ServerThread } from '../core/faults/held-lines.ts'
 import type { MessagePattern } from '../core/raft/message.ts'
 
 /**
  * `start` and `exit` are about a server's process, whether a fault or the server itself was the cause. `file` fires
- * when ordeal's file system suspends one of the server's calls, as a `trap` step has told it to.
+ * when ordeal's file system suspends one of the server's calls, as a `trap` step has told it to. `held-line` fires when such a
+ * step has stopped a thread at a log line.
  */
 export type Watched =
   | { readonly on: 'log'; readonly pattern: RegExp }
   | { readonly on: 'start' | 'exit' }
   | { readonly on: 'file' }
+  | { readonly on: 'held-line' }
   | { readonly on: 'mark'; readonly name: string }
   | { readonly on: 'message'; readonly pattern: MessagePattern }
 
 /**
  * `node` is the node that logged, started, exited or received the message. `text` is the log line, a description of the
  * message, or a file's path. `agoNs` says how long before the notification the event happened, if that is known. For a
- * `file` event, `trap` identifies the rule that suspended the server's call on the file.
+ * `file` or `held-line` event, `trap` identifies the rule that suspended the server's call.
  */
 export type WatchedEvent = {
   readonly node: string
   readonly text?: string
   readonly agoNs?: number
   readonly trap?: number
+  /** The thread that waits at a held line. */
+  readonly thread?: ServerThread
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
   readonly ending?: ExitDetails

@@ -22,6 +22,7 @@ const ABILITIES: { readonly [port: string]: string } = {
   exec: 'running commands beside a server',
   data: "deleting, copying or restoring a node's data",
   inside: "running or killing programs in a server's container",
+  lines: 'holding a thread at a log line',
 }
 
 /** Returns a phrase such as 'CPU limits', which can follow "do not support". */

@@ -1,4 +1,5 @@
 /** The one way to get a real cluster, for runs and for attempts of directed scenarios. It knows nothing of workloads or scripts. */
+import { hold } from '../../nemesis/families/hold.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { infersLeader } from '../contracts/infers-leader.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
@@ -68,7 +69,8 @@ export async function prepareCluster<Spec extends ClusterSpec>(
   observer.onStage?.('start')
   const needed = [...new Set([...otherPorts, ...families.flatMap(({ needs }) => needs)])]
   const refusals = {
-    ...(await tryWhatIsNeeded(system, families)),
+    // An exact step needs the launcher, as a hold does, whichever fault it injects.
+    ...(await tryWhatIsNeeded(system, needed.includes('lines') ? [...families, hold] : families)),
     ...(await tryDisksIfNeeded(system, spec, needed, observer)),
   }
 

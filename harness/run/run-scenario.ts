@@ -5,6 +5,7 @@
 
 import { knownSystem } from '../../systems/index.ts'
 import type { ServiceSteps } from '../conductor/plan/runner.ts'
+import { needsTrap } from '../conductor/plan/traps.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
@@ -230,12 +231,12 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
   return steps
 }
 
-/** A plan step that waits for file activity needs access to the nodes' disks, whichever fault it injects. */
+/** A plan step that stops a server at a file operation needs the nodes' disks, and one that stops it at a log line the launcher. */
 export function portsNeeded({
   families,
   plans,
 }: Pick<RunParts, 'families'> & { readonly plans?: Pick<Rehearsal, 'triggers'> }): FaultFamily['needs'] {
-  const forTraps = plans?.triggers.some(({ on }) => on === 'file') === true ? (['disk'] as const) : []
+  const forTraps = plans?.triggers.filter(needsTrap).map(({ on }) => (on === 'file' ? 'disk' : 'lines')) ?? []
   return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps])]
 }
 

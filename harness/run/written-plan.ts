@@ -1,12 +1,14 @@
 /** Writes the faults of a finished run as a plan, with their times and the nodes that they hit. */
+import { hold } from '../../nemesis/families/hold.ts'
 import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
 import { readAppliedDetail } from '../core/faults/applied-detail.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
+import type { HeldLine } from '../core/faults/held-lines.ts'
 import { type History, nemesisOps } from '../core/history/history.ts'
 import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { BETWEEN_GROUPS } from '../core/plan/grammar.ts'
-import type { Action, FaultPlan, PlanStep } from '../core/plan/step.ts'
+import { type Action, type FaultAction, type FaultPlan, IT, type PlanStep } from '../core/plan/step.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 
@@ -38,18 +40,27 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
     const atNs = round(scheduled?.atNs ?? ops.planned.time)
     const healedNs =
       scheduled === undefined ? (heals.get(fault) ?? ops.healed?.time) : scheduled.atNs + scheduled.durationNs
-    const { flapNs } = readAppliedDetail(fieldsOf(ops.applied))
+    const { flapNs, held } = readAppliedDetail(fieldsOf(ops.applied))
     const endNs = healedNs ?? (flapNs === undefined ? undefined : timeNs)
     const lasting = {
       ...(endNs !== undefined && { forNs: Math.max(round(endNs) - atNs, grainNs) }),
       ...(flapNs && { flapNs }),
     }
     // On a real cluster, a slow fault can hold up the next one until the main phase is over.
-    return atNs < timeNs ? [{ atNs, action: { ...actionOf(ops), ...lasting } }] : []
+    if (atNs >= timeNs) return []
+    const action = { ...actionOf(ops), ...lasting }
+    return [held === undefined ? { atNs, action } : atHeldLine(action, held, round(held.sinceNs), timeNs)]
   })
   const body: readonly PlanStep[] =
     steps.length === 0 ? [] : [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }]
   return { name: 'plan', timeNs, body }
+}
+
+/** A fault that hit at a log line waits for that line again, since no time could repeat it. */
+function atHeldLine(action: FaultAction, { node, pattern, flags }: HeldLine, atNs: number, endNs: number): PlanStep {
+  const when = { on: 'log', pattern, ...(flags && { flags }), nodes: [node], isExact: true } as const
+  const isHold = action.do === 'fault' && action.family === hold.type
+  return { atNs, when, withinNs: endNs - atNs, action: isHold ? { ...action, nodes: IT, parameters: {} } : action }
 }
 
 /** Uses a random fault's actual times, as waiting for failover or recovery may shift them. A fault from a plan keeps its planned times. */

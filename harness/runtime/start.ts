@@ -171,7 +171,7 @@ export async function startServers(
   const docker = await import('./docker/cluster.ts')
   try {
     const sizes = { nodes, ...(limits && { limits }), ...(wantsBriefLogs && { wantsBriefLogs }) }
-    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports })
+    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports, onWarning: onMessage })
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
     const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`

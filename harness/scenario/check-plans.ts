@@ -1,5 +1,6 @@
 /** Rehearses the plans of a scenario, and refuses what could never work on its cluster, before that cluster starts. */
 import { disk } from '../../nemesis/families/disk.ts'
+import { hold } from '../../nemesis/families/hold.ts'
 import { familyOn, whyNotSimulated } from '../../nemesis/families/real-files.ts'
 import { faultFamily, isUsersFamily, PLAN_FAMILIES } from '../../nemesis/index.ts'
 import { Mistake } from '../conductor/plan/mistake.ts'
@@ -148,7 +149,10 @@ function checkTrigger(trigger: Trigger, steps: readonly StepRecord[], run: Resol
   const why =
     trigger.on === 'operation'
       ? whyNoOperation(trigger, run)
-      : (whyNotWatched(run.system, run.scenario, trigger.on) ?? whyNoDisk(trigger, run) ?? whyNoMark(trigger, run))
+      : (whyNotWatched(run.system, run.scenario, trigger.on) ??
+        whyNoDisk(trigger, run) ??
+        whyNoLauncher(trigger, run) ??
+        whyNoMark(trigger, run))
   if (why === undefined) return
   const text = triggerText(trigger)
   const step = steps.find((each) => each.did === 'trigger' && each.text === text)
@@ -158,6 +162,15 @@ function checkTrigger(trigger: Trigger, steps: readonly StepRecord[], run: Resol
 function whyNoDisk({ on }: Trigger, { scenario, system, refusals }: ResolvedScenario): string | undefined {
   const [why] = on === 'file' ? whyNotInjected(disk, system, { ...scenario, refusals }) : []
   return why && `Only the file system behind disk faults sees such calls, and it cannot run here: ${why}`
+}
+
+function whyNoLauncher(trigger: Trigger, { scenario, system, refusals }: ResolvedScenario): string | undefined {
+  if (trigger.on !== 'log' || trigger.isExact !== true) return undefined
+  const [why] = whyNotInjected(hold, system, { ...scenario, refusals })
+  return (
+    why &&
+    `\`exact\` needs the launcher, which cannot run here: ${why}. Without \`exact\`, the step acts soon after the line.`
+  )
 }
 
 function whyNoMark(trigger: Trigger, { system }: Parts): string | undefined {

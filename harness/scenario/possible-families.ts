@@ -16,7 +16,7 @@ import { abilityOf } from '../core/plain-words.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { instancesOf } from '../core/service.ts'
-import { type EngineRefusals, tryClocks, tryEngine } from '../runtime/docker/engine-support.ts'
+import { type EngineRefusals, tryClocks, tryEngine, tryLauncher } from '../runtime/docker/engine-support.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
 import { type LinkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
@@ -44,6 +44,7 @@ export async function tryWhatIsNeeded(system: System, families: readonly FaultFa
     ...(ports.includes('cpu') && (await tryEngine())),
     ...(ports.some((port) => port in LINK_TRIALS) && (await tryLinks())),
     ...(ports.some((port) => isClockOf(system, port)) && (await tryClocks())),
+    ...(ports.includes('lines') && (await tryLauncher())),
   }
 }
 
@@ -144,6 +145,7 @@ function refusedIfAttached(family: FaultFamily, system: System, isRunning: boole
     return [`ordeal administers only clusters that it ${isRunning ? 'starts' : 'configures'}`]
   if (!isRunning || system.runtime !== 'containers' || system.ports !== undefined) return []
   if (family.needs.includes('disk')) return ['ordeal holds the data only of containers that it starts']
+  if (family.needs.includes('lines')) return ['ordeal can put its launcher only into containers that it starts']
   return family.needs
     .filter((port) => CONTAINER_PORTS.includes(port) && portFacts(port).attached !== true)
     .map((port) => `attached containers do not support ${abilityOf(port)}`)
@@ -187,7 +189,7 @@ export function lacking(
   }
   return family.needs.flatMap((port) => {
     if (isClockOf(system, port)) return refusals.clocks ?? []
-    if (port === 'disk' && system.runtime === 'containers') return refusals.disk ?? []
+    if ((port === 'disk' || port === 'lines') && system.runtime === 'containers') return refusals[port] ?? []
     if (!ports.includes(port)) return `${where(system, settings)} do not support ${abilityOf(port)}`
     return system.runtime === 'containers' ? (refusalOf(port, refusals) ?? []) : []
   })

@@ -126,7 +126,12 @@ function onlyBeside(
   properties: Schemas = {},
   unless: readonly string[] = [],
 ): Schema {
-  const keys = [verb, ...own, ...Object.keys(properties), ...Object.keys(grammar.TIMING_KEYS)]
+  const keys = [
+    verb,
+    ...own,
+    ...Object.keys(properties),
+    ...Object.keys({ ...grammar.TIMING_KEYS, ...grammar.EXACT_KEY }),
+  ]
   const condition = { required: [verb], ...(unless.length > 0 && { not: hasAny(unless) }) }
   return provided(condition, { properties, propertyNames: { pattern: `^(${keys.join('|')})$` } })
 }
@@ -182,6 +187,7 @@ function stepSchema(): Schema {
     tolerance: TIME,
   })
   const others = {
+    ...described(grammar.EXACT_KEY, { exact: { type: 'boolean' } }),
     ...described(grammar.LASTING_KEYS, { for: TIME, flap: TIME }),
     ...described(grammar.VERB_KEYS, {
       with: { type: 'object' },
@@ -194,7 +200,13 @@ function stepSchema(): Schema {
   return {
     type: 'object',
     properties: { ...verbs, ...timing, ...others },
-    dependencies: { flap: ['for'], fault: ['nodes'], lag: ['by'], every: { not: { required: ['when'] } } },
+    dependencies: {
+      exact: ['when'],
+      flap: ['for'],
+      fault: ['nodes'],
+      lag: ['by'],
+      every: { not: { required: ['when'] } },
+    },
     allOf: [...verbRules(), provided({ not: hasAny(Object.keys(verbs)) }, onlyWaits)],
   }
 }

@@ -4,7 +4,7 @@ import { wrapped } from '../../../reports/format.ts'
 import { conclusionOf, examineMachine } from '../../execute/machine/examine-machine.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { tryDisks } from '../../runtime/docker/disk/disk-support.ts'
-import { tryClocks } from '../../runtime/docker/engine-support.ts'
+import { tryClocks, tryLauncher } from '../../runtime/docker/engine-support.ts'
 import { tryNetwork } from '../../runtime/docker/network-trial.ts'
 import { tryLinks } from '../../runtime/docker/quality/link-support.ts'
 import { EXIT } from '../exit-codes.ts'
@@ -18,6 +18,7 @@ export async function doctor(): Promise<number> {
   const tryKernel = async () => ({
     ...(await tryLinks()),
     ...(await tryClocks()),
+    ...(await tryLauncher()),
     disk: await tryDisks(),
     network: await tryNetwork(),
   })

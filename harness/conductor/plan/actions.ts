@@ -27,6 +27,7 @@ import {
 } from './node-choice.ts'
 import { ACTIVE_MAX, type Scope } from './scope.ts'
 import { type StepLog, seconds } from './step-log.ts'
+import { withTrap } from './traps.ts'
 import { type Bell, TaskGroup } from './waiting.ts'
 import type { WriteWatch } from './write-watch.ts'
 
@@ -160,7 +161,8 @@ export function* inject(
   requireEarlier(stage, family, hit)
   const number = faults.nextFault()
   const random = stage.random.stream(`fault ${number}`)
-  const fault = drawFault(stage, family, action, sides, random, due.step.place)
+  const { trap } = due.scope
+  const fault = withTrap(drawFault(stage, family, action, sides, random, due.step.place), family, action, hit, trap)
   const isRemembered = action.do === 'fault' && action.was !== undefined
   const leading = isRemembered && dependsOnLeader(fault) ? (yield { ask: 'leader' }).leader : leader
   const target = isRemembered
@@ -187,6 +189,7 @@ export function* inject(
     plannedNs: due.dueNs,
     waitedNs,
     flapNs: action.flapNs,
+    held: trap?.held,
   })
 }
 

@@ -4,6 +4,7 @@
  */
 import type { AppliedFault, FaultFamily, FaultStep } from '../../contracts/nemesis.ts'
 import { nodesHit } from '../../contracts/nodes-hit.ts'
+import type { HeldLine } from '../../core/faults/held-lines.ts'
 import type { Json } from '../../core/json.ts'
 import type { Host, Task } from '../ask.ts'
 import {
@@ -34,6 +35,8 @@ export type Injection = {
   readonly plannedNs: number
   readonly waitedNs: number
   readonly flapNs: number | undefined
+  /** The log line at which a thread waits while the fault is injected. */
+  readonly held?: HeldLine | undefined
 }
 
 export type ActiveFault = Omit<Injection, 'applied'> & {
@@ -67,6 +70,7 @@ export class PlanFaults {
   readonly #measurements: TaskGroup
   readonly #active = new Set<ActiveFault>()
   #count = 0
+  #traps = 0
   /** Counts the started and finished actions on the cluster, to detect a change while a fault is being verified. */
   readonly #actions = { begun: 0, ended: 0 }
 
@@ -91,22 +95,26 @@ export class PlanFaults {
     return this.#count++
   }
 
+  nextTrap(): number {
+    return this.#traps++
+  }
+
   *measured(): Task {
     yield* this.#measurements.join()
   }
 
-  /** Waits until process faults on these nodes are verified, since a kill would make the verification of a pause fail. */
+  /** Waits until process faults and holds on these nodes are verified, since a kill would make the verification of a pause fail. */
   *awaitProcesses(family: Pick<FaultFamily, 'needs'>, nodes: readonly string[]): Task {
     const isInTheWay = (other: ActiveFault): boolean =>
       other.state === 'measuring' &&
-      other.family.needs.includes('process') &&
+      other.family.needs.some((port) => port === 'process' || port === 'lines') &&
       other.hit.some((node) => nodes.includes(node))
     if (family.needs.includes('process')) yield* this.#bell.until(() => !this.active.some(isInTheWay))
   }
 
   /** Injects the fault and waits until it is active. For exact replay, first yield `{ ask: 'turn' }` to get a unique timestamp. */
   *inject(injection: Injection): Task<ActiveFault> {
-    const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs } = injection
+    const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs, held } = injection
     const steps = family.apply(applied)
     const hit = nodesHit(steps, applied.hit, applied.nodes, family)
     const beganNs = this.#host.nowNs()
@@ -126,7 +134,8 @@ export class PlanFaults {
     const doneNs = this.#host.nowNs()
     const detail = appliedDetail(steps, [beganNs, doneNs], applied.hit, hit)
     if (detail?.beganNs !== undefined || family.needs.includes('requests')) fault.earliestEndNs = doneNs
-    yield recordOf(label, 'applied', hit, flapNs === undefined ? detail : { ...detail, flapNs })
+    const more = { ...(flapNs !== undefined && { flapNs }), ...(held && { held }) }
+    yield recordOf(label, 'applied', hit, Object.keys(more).length === 0 ? detail : { ...detail, ...more })
     const waited = waitedNs > 0 && { waitedNs }
     fault.countFlaps = this.#log.add(
       origin,
@@ -136,6 +145,7 @@ export class PlanFaults {
         nodes: hit,
         ...(fault.named && { named: fault.named }),
         fault: label.fault,
+        ...(held && { held }),
         plannedNs,
         ...waited,
         beganNs,

@@ -1,4 +1,5 @@
 /** Estimates in a dry run when the event that a plan step waits for would have occurred, from the faults that cause such events. */
+import { needsTrap } from './traps.ts'
 import type { Wanted } from './triggers.ts'
 
 type Cause = { readonly node: string; readonly timeNs: number }
@@ -36,7 +37,7 @@ export class ImaginaryEvents {
     // For process starts and exits, `used` counts events. A dry run cannot count other events, so it stores when a step last waited.
     const fromNs = Math.max(sinceNs, used.get(key) ?? 0)
     used.set(key, nowNs)
-    if (trigger.on === 'file' || (trigger.on === 'operation' && trigger.nth === undefined)) return nowNs
+    if (needsTrap(trigger) || (trigger.on === 'operation' && trigger.nth === undefined)) return nowNs
     if (trigger.on === 'new-leader') {
       const causeNs = this.#electedNs ?? this.#injectedNs
       this.#electedNs = undefined

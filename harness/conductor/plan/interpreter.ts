@@ -25,12 +25,12 @@ import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './act
 import { awaitNodes } from './await-nodes.ts'
 import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
-import { FileTrap } from './file-traps.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
 import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
 import { seconds } from './step-log.ts'
+import { needsTrap, Trap, triggerOf } from './traps.ts'
 import { checkMessageNodes, type EventSource, type Fired } from './triggers.ts'
 import { TaskGroup } from './waiting.ts'
 
@@ -66,7 +66,6 @@ export class Interpreter {
   readonly #executed = new Set<string>()
   #stepCount = 0
   #eventCount = 0
-  #trapCount = 0
 
   constructor(stage: Stage, events: EventSource) {
     this.#stage = stage
@@ -145,7 +144,7 @@ export class Interpreter {
         `the step is due at ${seconds(atNs)}, but the steps before it last until ${seconds(reachedNs)}`,
         '`at` counts from the start of the run. Use `after` for a delay, or `background: true` on the step before.',
       )
-    if (when !== undefined) return yield* this.#react(step, when, scope, lasting)
+    if (when !== undefined) return yield* this.#react(step, triggerOf(step, when, this.#stage.family), scope, lasting)
     const dueNs = (atNs ?? reachedNs) + afterNs
     const isOnce = step.times === undefined && step.duringNs === undefined
     return yield* isOnce ? this.#act({ step, scope, dueNs }, lasting) : this.#repeat(step, scope, dueNs)
@@ -184,7 +183,7 @@ export class Interpreter {
 
   /**
    * Runs the step each time its triggering event occurs. Executions may overlap, so that a new leader is hit on time while the
-   * old one is still paused. File operations come too fast for that, so the next is intercepted only after the step has ended.
+   * old one is still paused. A trap stalls a server, so the next is set only after the step has ended.
    */
   *#react(step: PlanStep, trigger: Trigger, scope: Scope, lasting?: TaskGroup): Done {
     const { host, bell, isOver, hasLeader } = this.#stage
@@ -199,9 +198,10 @@ export class Interpreter {
     const needed = typeof times === 'number' && duringNs === undefined ? times : 1
     const withinNs = step.withinNs ?? duringNs ?? (scope.isEndless ? NEVER : WITHIN_NS)
     const rounds = new Branches(this.#stage, scope)
+    let held: StepOutcome['held']
     for (let count = 0; count < this.#roundsOf(step) && !rounds.hasFailed; count++) {
       const untilNs = count < needed ? Math.min(lastNs, host.nowNs() + withinNs) : lastNs
-      const trap = trigger.on === 'file' ? new FileTrap(this.#trapCount++) : undefined
+      const trap = needsTrap(trigger) ? new Trap(this.#stage.faults.nextTrap(), trigger) : undefined
       const event = yield* this.#awaitEvent(step, trigger, scope, { reachedNs, untilNs }, trap)
       if (event === undefined && trap !== undefined) yield* trap.release()
       if (event === undefined && count >= needed) break
@@ -210,6 +210,7 @@ export class Interpreter {
         yield* rounds.join()
         throw neverFired(trigger, this.#howOften(step, count, needed), host.nowNs() < untilNs ? undefined : withinNs)
       }
+      held = trap?.held
       scope.setIt(event.node)
       const branch = scope.branch(step)
       branch.setIt(event.node)
@@ -223,7 +224,8 @@ export class Interpreter {
     }
     if (this.#stage.isRehearsal && duringNs !== undefined && typeof times !== 'number')
       yield* bell.until(isOver, lastNs)
-    return yield* rounds.join()
+    const outcome = yield* rounds.join()
+    return outcome && { ...outcome, ...(held && { held }) }
   }
 
   #howOften(step: PlanStep, count: number, needed: number): string {
@@ -236,7 +238,7 @@ export class Interpreter {
     trigger: Trigger,
     scope: Scope,
     { reachedNs, untilNs }: { readonly reachedNs: number; readonly untilNs: number },
-    trap?: FileTrap,
+    trap?: Trap,
   ): Task<Fired | undefined> {
     const { host, bell, isOver } = this.#stage
     const words = 'nodes' in trigger ? trigger.nodes : undefined
@@ -245,8 +247,7 @@ export class Interpreter {
     const nodes = words?.flatMap((word) => candidatesOf(word, contextOf(this.#stage, scope)))
     const sinceNs = scope.plan.isAimed === true ? host.nowNs() : (step.atNs ?? scope.sinceNs)
     const wanted = { trigger, used: scope.used, sinceNs, nodes, trap: trap?.number, afterNs: step.afterNs }
-    if (trigger.on === 'file' && trap !== undefined && !isOver() && host.nowNs() < untilNs)
-      yield* trap.set(trigger, nodes ?? host.nodes)
+    if (trap !== undefined && !isOver() && host.nowNs() < untilNs) yield* trap.set(host, nodes)
     let event: Fired | undefined
     const hasCome = (): boolean => {
       if (!isOver()) event ??= this.#events.next(wanted)
@@ -255,6 +256,7 @@ export class Interpreter {
     yield* bell.until(hasCome, untilNs)
     if (event === undefined) return undefined
     this.#eventCount += 1
+    trap?.note(event)
     const times = { plannedNs: event.timeNs, beganNs: host.nowNs(), doneNs: host.nowNs() }
     this.#stage.log.add(scope.originOf(step), {
       did: 'trigger',
@@ -288,8 +290,8 @@ export class Interpreter {
         return yield* this.#runGroup(action.bodies, due)
       case 'fault':
       case 'cut': {
-        const injected = yield* injectAll(stage, action, due)
-        if (scope.trap !== undefined) yield* scope.trap.release()
+        const injection = injectAll(stage, action, due)
+        const injected = yield* scope.trap?.releaseAfter(injection) ?? injection
         const [nodes, faults] = [injected[0]?.applied.hit ?? [], injected.map(({ label }) => label.fault)]
         scope.noteInjected({ nodes, faults })
         const outcome = this.#finish(due, nodes, faults)

@@ -1,7 +1,7 @@
 /** The state that belongs to one sequence of steps. Steps that run side by side each have a scope of their own. */
 import { type FaultPlan, type FileLine, IT, type PlanStep } from '../../core/plan/step.ts'
-import type { FileTrap } from './file-traps.ts'
 import type { Names } from './node-choice.ts'
+import type { Trap } from './traps.ts'
 
 /** The nodes that a name stands for, and the faults that `heal` ends when it is given that name. */
 type Named = { readonly nodes: readonly string[]; readonly faults: readonly number[] }
@@ -34,8 +34,8 @@ export class Scope implements Names {
   readonly sinceNs: number
   /** Within a named group of steps, this list collects the faults that the scope and its branches inject. */
   injected: Named[] | undefined
-  /** The hook that blocks a server's file operation until the plan step that waits for that operation has injected its fault. */
-  trap: FileTrap | undefined
+  /** The trap that keeps a server at a file operation or a log line until the step that waits for it has injected its fault. */
+  trap: Trap | undefined
   /** The time at which a triggered fault should strike: that of the latest triggering event, plus the step's delay. */
   aimedNs: number | undefined
   readonly #parent: Scope | undefined

@@ -3,6 +3,7 @@
  * another step is not missed. Each sequence of steps then uses the events in order.
  */
 import type { Watched } from '../../contracts/watch.ts'
+import type { ServerThread } from '../../core/faults/held-lines.ts'
 import { type ClientOp, isClientOp, type Op } from '../../core/history/op.ts'
 import { nodeCalled } from '../../core/node-names.ts'
 import type { Trigger } from '../../core/plan/step.ts'
@@ -22,6 +23,9 @@ export type Fired = {
   readonly timeNs: number
   readonly text?: string
   readonly trap?: number
+  /** The log line at which a trap has stopped a thread, and that thread. */
+  readonly line?: string
+  readonly thread?: ServerThread
   readonly earliestNs?: number
 }
 
@@ -32,7 +36,7 @@ export type Wanted = {
   readonly sinceNs: number
   readonly afterNs?: number | undefined
   readonly nodes: readonly string[] | undefined
-  /** The id of the hook that blocks a file operation for this step. The step ignores operations that other steps' hooks block. */
+  /** The number of this step's trap. The step ignores what the traps of other steps catch. */
   readonly trap?: number | undefined
 }
 
@@ -50,6 +54,9 @@ export type FaultsInForce = () => readonly { readonly hit: readonly string[]; re
 const EVENTS_KEPT = 1_000
 /** After this long with no leader, a returning leader counts as new, even if it only resumed. A shorter gap may be just a lost reply. */
 const LEADERLESS_NS = 500_000_000
+
+/** All exact triggers share one queue, in which the number of its trap tells whose an event is. */
+const HELD_LINES = 'held lines'
 
 type Queue = { readonly trigger: Trigger; readonly events: Fired[]; dropped: number; matches: number }
 
@@ -71,19 +78,25 @@ export class Triggers implements EventSource {
   }
 
   arm(trigger: Trigger): void {
-    const key = JSON.stringify(trigger)
+    const key = queueOf(trigger)
     if (this.#queues.has(key)) return
     const queue: Queue = { trigger, events: [], dropped: 0, matches: 0 }
     if (trigger.on === 'new-leader') this.#host.spawn(this.#followLeader(queue))
     else if (trigger.on !== 'operation') {
-      const isWatched = this.#host.watch?.(watchedOf(trigger), ({ node, agoNs = 0, text, trap }) =>
+      const isWatched = this.#host.watch?.(watchedOf(trigger), ({ node, agoNs = 0, text, trap, thread }) =>
         this.#add(queue, {
           node,
           timeNs: Math.max(0, this.#host.nowNs() - Math.round(agoNs)),
           ...(trigger.on === 'file' &&
             trap !== undefined && { trap, text: triggerText({ ...trigger, glob: text ?? trigger.glob }) }),
+          ...(thread && trap !== undefined && { trap, thread, line: text ?? '' }),
         }),
       )
+      if (isWatched !== true && key === HELD_LINES)
+        throw new Mistake(
+          'this cluster cannot stop a thread at a log line, because its servers were started without the launcher',
+          "A directed scenario, a test or a plan that computes its steps must name the fault beforehand: uses: ['hold']",
+        )
       if (isWatched !== true) throw new Mistake(`this cluster cannot report ${triggerText(trigger)}`)
     }
     this.#queues.set(key, queue)
@@ -105,7 +118,7 @@ export class Triggers implements EventSource {
   }
 
   next({ trigger, used, sinceNs, nodes, trap }: Wanted): Fired | undefined {
-    const key = JSON.stringify(trigger)
+    const key = queueOf(trigger)
     const { events = [], dropped = 0 } = this.#queues.get(key) ?? {}
     if (trap !== undefined) return events.find((event) => event.trap === trap)
     const isLeader = trigger.on === 'new-leader'
@@ -177,9 +190,14 @@ export function checkMessageNodes({ from, to }: MessagePattern, nodes: readonly 
       )
 }
 
+function queueOf(trigger: Trigger): string {
+  return trigger.on === 'log' && trigger.isExact ? HELD_LINES : JSON.stringify(trigger)
+}
+
 function watchedOf(trigger: Exclude<Trigger, { on: 'new-leader' | 'operation' }>): Watched {
   if (trigger.on === 'message' || trigger.on === 'mark') return trigger
   if (trigger.on !== 'log') return { on: trigger.on }
+  if (trigger.isExact) return { on: 'held-line' }
   // With the flags g and y, a regular expression would remember where its last match ended.
   return { on: 'log', pattern: new RegExp(trigger.pattern, trigger.flags?.replace(/[gy]/g, '')) }
 }

@@ -1,5 +1,6 @@
 /** Reads the detail of a fault's `applied` op. It is null for most simulated faults, and a directed scenario puts its grudge there. */
 import type { Json } from '../json.ts'
+import { type HeldLine, isHeldLine } from './held-lines.ts'
 
 export type AppliedDetail = {
   /** When injection began, for a fault that waits between its actions. The history's `applied` op marks only the end of injection. */
@@ -10,16 +11,19 @@ export type AppliedDetail = {
   readonly chosen?: readonly string[]
   /** If present, the fault was set to flap: active for this many nanoseconds, then healed for as long, and so on. */
   readonly flapNs?: number
+  /** The log line at which a thread waited while the fault was injected. Only a `hold` and an exact step have one. */
+  readonly held?: HeldLine
 }
 
 export function readAppliedDetail(detail: Json): AppliedDetail {
   if (typeof detail !== 'object' || detail === null) return {}
-  const { beganNs, firstStepNs, chosen, flapNs } = detail as { readonly [name: string]: Json }
+  const { beganNs, firstStepNs, chosen, flapNs, held } = detail as { readonly [name: string]: Json }
   return {
     ...(typeof beganNs === 'number' && { beganNs }),
     ...(typeof firstStepNs === 'number' && { firstStepNs }),
     ...(Array.isArray(chosen) && { chosen: chosen.map(String) }),
     ...(typeof flapNs === 'number' && { flapNs }),
+    ...(isHeldLine(held) && { held }),
   }
 }
 

@@ -118,6 +118,11 @@ export const VERB_KEYS = {
   nodes: 'The nodes of `fault`.',
 } as const
 
+/** This key of a step yields to a user's family or parameter of its name, so it is not among `STEP_KEYS`. */
+export const EXACT_KEY = {
+  exact: 'If true, the thread that writes the line of a `log` trigger waits there until the fault is in force.',
+} as const
+
 export const STEP_KEYS = [...RESERVED_VERBS, ...Object.keys({ ...TIMING_KEYS, ...LASTING_KEYS, ...VERB_KEYS })]
 
 export const TRIGGER_KEYS = {

@@ -55,6 +55,15 @@ export function verbOf(step: Written, vocabulary: Vocabulary): string | undefine
   )
 }
 
+/** Returns true if the step's key `exact` is that of plans, and not a user's family or parameter of that name. */
+export function hasExactKey(step: Written, vocabulary: Vocabulary): boolean {
+  if (!step.has('exact') || vocabulary.families.includes('exact')) return false
+  // Without `find`, the parameters of families are unknown.
+  if (vocabulary.find === undefined && !step.at('when').has('log')) return false
+  const verb = verbOf(step.without('exact'), vocabulary)
+  return verb === undefined || vocabulary.find === undefined || !takes(step, verb, 'exact', vocabulary)
+}
+
 function takes(step: Written, verb: string, key: string, { find }: Vocabulary): boolean {
   if (keysBeside(verb).includes(key)) return true
   const name = verb === 'fault' ? String(step.at(verb).value) : verb

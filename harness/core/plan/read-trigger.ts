@@ -25,6 +25,10 @@ export function readTrigger(written: Written): Trigger {
   }
   if (written.has('new-leader'))
     throw written.mistake("the trigger 'new-leader' takes no value", 'Write `when: new-leader`.')
+  if (written.has('exact'))
+    throw written
+      .at('exact')
+      .mistake("'exact' belongs to the step, and not to its trigger", 'Write it beside `when`, as `for` is.')
   written.allowOnly([...KINDS, ...NARROWING, ...(written.has('file') ? Object.keys(FILE_KEYS) : [])], 'trigger')
   const [kind, second] = written.keys.filter((key) => KINDS.includes(key))
   if (kind === undefined) throw written.expected(EXAMPLES)

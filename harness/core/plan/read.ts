@@ -4,7 +4,7 @@
  */
 import { NAME, PLAN_KEYS, STEP_KEYS, VERBS } from './grammar.ts'
 import type { Vocabulary } from './parameters.ts'
-import { readAction, refuseOtherKeys, verbOf } from './read-action.ts'
+import { hasExactKey, readAction, refuseOtherKeys, verbOf } from './read-action.ts'
 import { readTrigger } from './read-trigger.ts'
 import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, type PlanStep } from './step.ts'
 import { type PlaceOf, Written } from './written.ts'
@@ -82,10 +82,20 @@ function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
     const hint = step.isList ? 'Put a list of steps under `steps`.' : 'A colon and a space follow each key.'
     throw step.expected('steps such as { kill: leader, for: 3s }', hint)
   }
+  if (hasExactKey(step, vocabulary)) return madeExact(readStep(step.without('exact'), vocabulary), step.at('exact'))
   const read: PlanStep = { action: readActionOrGroup(step, vocabulary), ...placed(step), ...readTiming(step) }
   refuseContradictions(step, read)
   const isEndless = read.everyNs !== undefined && read.times === undefined && read.duringNs === undefined
   return isEndless ? { ...read, times: 'forever' } : read
+}
+
+function madeExact(step: PlanStep, exact: Written): PlanStep {
+  if (!exact.flag()) return step
+  if (step.when?.on === 'log') return { ...step, when: { ...step.when, isExact: true } }
+  throw exact.mistake(
+    "'exact' needs a log line as the step's trigger",
+    'Write `{ when: { log: election won }, exact: true, kill: it }`. A `file` trigger is always exact.',
+  )
 }
 
 function readActionOrGroup(step: Written, vocabulary: Vocabulary): Action {

@@ -4,6 +4,7 @@
  */
 
 import type { CallMoment, FileCall } from '../faults/disk-faults.ts'
+import type { HeldLine } from '../faults/held-lines.ts'
 import type { Json } from '../json.ts'
 import type { MessagePattern } from '../raft/message.ts'
 import type { StepName } from '../service.ts'
@@ -30,8 +31,14 @@ export const IT = 'it'
 /** An event that a step waits for. `nodes` holds names of nodes or of roles, and limits where the event may happen. */
 export type Trigger =
   | { readonly on: 'new-leader' }
-  /** `pattern` is the source of a regular expression. */
-  | { readonly on: 'log'; readonly pattern: string; readonly flags?: string; readonly nodes?: readonly string[] }
+  /** `pattern` is the source of a regular expression. With `isExact`, the writing thread waits until the plan step has acted. */
+  | {
+      readonly on: 'log'
+      readonly pattern: string
+      readonly flags?: string
+      readonly nodes?: readonly string[]
+      readonly isExact?: true
+    }
   /** Fires when a simulated node executes the code path that its source labels with this name. */
   | { readonly on: 'mark'; readonly name: string; readonly nodes?: readonly string[] }
   | { readonly on: 'start' | 'exit'; readonly nodes?: readonly string[] }
@@ -146,7 +153,13 @@ export type PlanStep = {
 }
 
 /** The nodes that a plan step hit, selected or saw its awaited event on, and when. `node` is the first of `nodes`, or ''. */
-export type StepOutcome = { readonly node: string; readonly nodes: readonly string[]; readonly timeNs: number }
+export type StepOutcome = {
+  readonly node: string
+  readonly nodes: readonly string[]
+  readonly timeNs: number
+  /** For a `hold` or an exact step, the log line at which it last stopped a thread. */
+  readonly held?: HeldLine
+}
 
 /** What a TypeScript fault plan or a scenario's script yields to ask the harness to execute one plan step. */
 export type StepCommand = { readonly do: 'step'; readonly step: PlanStep }

@@ -68,6 +68,7 @@ function fieldsOf(step: PlanStep): Fields {
   return {
     at: time(step.atNs),
     when: step.when && triggerJson(step.when),
+    exact: step.when?.on === 'log' ? step.when.isExact : undefined,
     within: time(step.withinNs),
     times: step.times,
     during: time(step.duringNs),

@@ -57,6 +57,11 @@ export class Written {
     return new Written(this.has(key) ? Reflect.get(this.value as object, key) : undefined, this, key)
   }
 
+  /** Returns the same mapping at the same place, but without this key. */
+  without(key: string): Written {
+    return new Written({ ...(this.value as object), [key]: undefined }, this)
+  }
+
   /** Returns `{ [name]: read(...) }` if the mapping has the key, and otherwise an empty object, for spreading. */
   optional<Name extends string, Value>(
     key: string,

@@ -1,4 +1,5 @@
 /** The record of what the plans of a run did, with the planned and the real time of each step. */
+import type { HeldLine } from '../faults/held-lines.ts'
 import type { Json } from '../json.ts'
 import type { FileLine } from '../plan/step.ts'
 
@@ -14,6 +15,8 @@ export type StepRecord = {
   readonly named?: readonly string[]
   /** The number of the fault in the history. A trigger has none. */
   readonly fault?: number
+  /** The log line at which a thread waited while this fault was injected. */
+  readonly held?: HeldLine
   /** The time that the plan asked for. For a trigger, it is the time of the event. */
   readonly plannedNs: number
   /** How long the step waited for a node to have the role that it names, such as leader. The wait is not lateness. */

@@ -47,6 +47,7 @@ const MEMORY_WANTED = 2 * GIB
 type KernelRefusals = LinkRefusals & {
   readonly disk?: string | undefined
   readonly clocks?: string
+  readonly lines?: string
   readonly network?: NetworkTrial
 }
 
@@ -96,7 +97,7 @@ async function engineFindings(tryKernel: () => Promise<KernelRefusals>): Promise
     ...links,
     ...(await networkFindings(engine, refusals?.trial === undefined ? refusals?.network : {})),
     ...traitFindings(engine.traits),
-    ...clockFindings(refusals),
+    ...processFindings(refusals),
     disks,
     ...imageFindings(rows),
     ...buildFindings(engine),
@@ -238,15 +239,20 @@ function traitFindings(traits: EngineTraits): readonly MachineFinding[] {
   ]
 }
 
-/** Reports whether the nodes' wall clocks can be skewed, or returns nothing if no test container has run. */
-function clockFindings(refusals: KernelRefusals | undefined): readonly MachineFinding[] {
+/** Reports whether the nodes' wall clocks can be skewed and their threads held, or returns nothing if no test container has run. */
+function processFindings(refusals: KernelRefusals | undefined): readonly MachineFinding[] {
   if (refusals === undefined || refusals.trial !== undefined) return []
-  const { clocks } = refusals
+  const { clocks, lines } = refusals
   return [
     finding(
       'wall clocks of nodes can be skewed',
       clocks && `wall clocks of nodes cannot be skewed: ${clocks}`,
       'Faults of wall clocks are left out of runs on containers; simulated nodes have them.',
+    ),
+    finding(
+      'threads of nodes can be held at their log lines',
+      lines && `threads of nodes cannot be held at their log lines: ${lines}`,
+      'Runs with `hold`, `exact` or log-points are refused.',
     ),
   ]
 }

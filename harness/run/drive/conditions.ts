@@ -139,6 +139,9 @@ function changesOf(step: PortStep, all: readonly string[]): readonly Change[] {
       if (step.do === 'start') return [...end('dead', step.nodes), ...end('stopping', step.nodes)]
       if (step.do === 'pause') return begin('paused', step.nodes)
       return [...(step.do === 'resume' ? [] : begin('dead', step.nodes)), ...end('paused', step.nodes)]
+    case 'lines':
+      // A leader's other threads may keep sending heartbeats, so that no node takes over. A hold thus excuses a standstill of all nodes.
+      return 'fault' in step ? ofFault(step.do === 'hold' && { down: step.nodes, hidden: all }) : []
     case 'links':
       return ofFault(step.do === 'drop' && { cuts: step.grudge })
     case 'quality':

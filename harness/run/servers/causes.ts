@@ -79,7 +79,8 @@ export class Causes {
 
   #excuseOf(step: PortStep, isHit: boolean): Strain['excuse'] | undefined {
     if (step.do === 'members') return isHit ? undefined : 'membership'
-    const isCutOff = step.do === 'pause' ? isHit : nodesCutBy(step).includes(this.#node)
+    const isPause = step.do === 'pause' || (step.port === 'lines' && step.do === 'hold')
+    const isCutOff = isPause ? isHit : nodesCutBy(step).includes(this.#node)
     if (this.#rules.exitsWhenCutOff && isCutOff) return 'partition'
     if (!isHit || ['reset', 'trap', 'release', 'backup'].includes(step.do)) return undefined
     if (step.do === 'kill-named') return 'kill'

@@ -19,6 +19,7 @@ import { ClientLinksPort } from './client-links/client-links-port.ts'
 import type { ClientWay } from './client-links/rules.ts'
 import type { DiskPort } from './disk/disk-port.ts'
 import { type ChannelOf, HelperChannel } from './helper-channel.ts'
+import type { LinesPort } from './lines/lines-port.ts'
 import type { DockerNode } from './node.ts'
 import { nodeNamed } from './node-named.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from './port-names.ts'
@@ -89,6 +90,7 @@ export async function clusterPorts(
   proxy: PeerProxy | undefined,
   wallClocks?: WallClockPort,
   disk?: DiskPort,
+  lines?: LinesPort,
 ): Promise<ClusterPorts> {
   const channels = nodes.map((node) => ({ name: node.name, channel: new HelperChannel(node) }))
   const channelOf: ChannelOf = ({ name }) => nodeNamed(channels, name).channel
@@ -101,7 +103,7 @@ export async function clusterPorts(
   const data = new DataPort(nodes)
   const inside = new InsidePort(nodes, { ...processes, perform: async (step) => handlers.process?.perform(step) })
   const handlers: Handlers = {
-    process: withAftermath(processes, wallClocks, traffic),
+    process: withAftermath(processes, wallClocks, traffic, lines),
     links,
     messages: proxy && messageRules(proxy),
     quality: badLinks,
@@ -118,10 +120,11 @@ export async function clusterPorts(
     exec: new ExecPort(nodes),
     data,
     inside,
+    lines,
   }
   const names = proxy === undefined ? CONTAINER_PORTS : PROXIED_PORTS
   return {
-    names: names.concat(wallClocks === undefined ? [] : ['wall-clock', 'clock'], disk === undefined ? [] : 'disk'),
+    names: names.concat(wallClocks ? ['wall-clock', 'clock'] : [], disk ? 'disk' : [], lines ? 'lines' : []),
     perform: async (step) => handlerOf(handlers, step.port).perform(step),
     measure: async (check) => handlerOf(handlers, check.port).measure(check),
     obstacle: (step, node) => (step.port === 'data' ? data.obstacle(step, node) : inside.obstacle(step, node)),
@@ -146,15 +149,17 @@ function handlerOf(handlers: Handlers, port: PortName): Handler<PortName> {
 
 /**
  * Wraps the handler that kills and starts servers. A start then returns only after any active clock skew is reapplied
- * to the new process, and a kill with `reset` also resets the server's connections.
+ * to the new process, and a kill with `reset` also resets the server's connections. A killed thread never passes its held line.
  */
 function withAftermath(
   processes: ProcessPort,
   wallClocks: WallClockPort | undefined,
   traffic: TrafficCounter,
+  lines: LinesPort | undefined,
 ): Handler<'process'> {
   return {
     async perform(step) {
+      if (step.do === 'kill' || step.do === 'power') lines?.noteKill(step.nodes)
       await processes.perform(step)
       if (step.do === 'start') await wallClocks?.follow(step.nodes)
       if (step.do === 'kill' && step.reset === true) await traffic.reset(step.nodes)

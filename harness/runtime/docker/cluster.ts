@@ -28,9 +28,10 @@ import { packagesIn } from './images/packages.ts'
 import { allDone } from './in-turn.ts'
 import { clusterLabels, type Labels } from './labels.ts'
 import { LimitWatch } from './limit-watch.ts'
+import { Launchers } from './lines/launchers.ts'
 import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
-import { processPort } from './ports/process-port.ts'
+import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
 import { createLease, type Lease } from './reaping/lease.ts'
 import { removeCluster } from './reaping/reaper.ts'
@@ -66,9 +67,11 @@ export type ClusterOptions = {
   /**
    * The injection mechanisms that the run's faults need. The servers' clocks are patched only if `wall-clock` or `clock` is
    * listed. Their data goes on a fault-injecting file system only if `disk` is listed, or if the settings ask for one.
+   * They run under the launcher only if `lines` is listed.
    */
   readonly ports?: readonly PortName[]
   readonly onProgress?: (text: string) => void
+  readonly onWarning?: (line: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
   readonly signal?: AbortSignal
   /** A fixed time for all nodes to become ready. By default they get more time while their logs show progress. */
@@ -90,6 +93,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   wantsBriefLogs: 1,
   ports: 1,
   onProgress: 1,
+  onWarning: 1,
   signal: 1,
   readyDeadlineMs: 1,
   logs: 1,
@@ -115,6 +119,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   const labels = clusterLabels(options.run)
   const started = Promise.withResolvers<void>()
   const stopping = new AbortController()
+  const stopped = stopping.signal
   let lease: Lease | undefined
   let network: ClusterNetwork | undefined
   let wallClocks: WallClockPort | undefined
@@ -134,22 +139,20 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     }
   }, leftOf(options))
   const make = async (): Promise<Started> => {
-    const own = await createLease(engine.docker, helperImage, labels)
-    lease = own
-    const taken = own.take()
+    lease = await createLease(engine.docker, helperImage, labels)
+    const taken = lease.take()
     // Avoid an unhandled rejection. `taken` is awaited only after `network` is set, so that its failure also closes the network.
     taken.catch(() => {})
     const made = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
     network = made
     await taken
-    const watched = await watchLimits(options, engine, made.layout)
-    limits = watched
+    limits = await watchLimits(options, engine, made.layout)
     const followClock = options.ports?.some(isClock) ? async (node: string) => wallClocks?.follow([node]) : undefined
-    const members = await startNodes(system, options, engine, { labels, disks, followClock }, made.layout)
+    const members = await startNodes(system, options, engine, { labels, disks, followClock }, made.layout, stopped)
     wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
     const program = await startClientProgram(engine.docker, options.clientImage, labels, made.way)
     await made.way.confirm(system.clientPort)
-    return { ...made, ...members, program, wallClocks, disks, lease: own, limits: watched, stopped: stopping.signal }
+    return { ...made, ...members, program, wallClocks, disks, lease, limits, stopped }
   }
   try {
     const created = await make().finally(started.resolve)
@@ -166,6 +169,7 @@ type Started = ClusterNetwork &
   AdministeredNodes & {
     readonly wallClocks: WallClockPort | undefined
     readonly disks: ClusterDisks | undefined
+    readonly launchers: Launchers | undefined
     readonly program: RunningProgram | undefined
     readonly lease: Lease
     readonly limits: LimitWatch
@@ -205,13 +209,16 @@ async function startNodes(
   { docker }: Engine,
   { labels, disks, followClock }: Pick<NodeSetting, 'labels' | 'disks' | 'followClock'>,
   layout: ClusterLayout,
-): Promise<Omit<AdministeredNodes, 'layout'>> {
+  stopped: AbortSignal,
+): Promise<Omit<AdministeredNodes, 'layout'> & Pick<Started, 'launchers'>> {
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
   const setting = { docker, prefix, labels, network: prefix, nodes: layout.nodes, limits, disks, followClock }
   const helper = linksTag()
+  const launchers = await Launchers.startIfNeeded({ docker, prefix, image: helper, labels, stopped }, options)
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
+    launchers,
     isIsolated: isIsolated(system, layout.settings),
     images: { server: serverImage(options, node), helper },
   })
@@ -231,7 +238,7 @@ async function startNodes(
     }),
   )
   options.signal?.throwIfAborted()
-  return { nodes, settingOf }
+  return { nodes, settingOf, launchers }
 }
 
 function serverImage({ image, roleImages }: ClusterOptions, { role = '' }: NodeAddress): string {
@@ -256,20 +263,20 @@ async function assembleCluster(
   system: ContainerSystem,
   options: ClusterOptions,
   engine: Engine,
-  { layout, nodes, way, proxy, wallClocks, disks, lease, limits, stopped, program }: Started,
+  { layout, nodes, way, proxy, wallClocks, disks, launchers, lease, limits, stopped, program }: Started,
   image: string,
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
-  const { raftLog } = system
   const names = nodes.map(({ name }) => name)
   const disk = disks && new DiskPort(names, disks)
   const processes = processPort(nodes, undefined, disks, (node) => disk?.hasTrap(node) === true)
   const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
   const { onProgress } = options
-  const watch = containerWatch({ ...engine, nodes, containerOf, proxy, stopped, onProgress })
+  const watch = containerWatch({ ...engine, nodes, containerOf, proxy, lines: launchers?.port, stopped, onProgress })
   const live = { stopped, watch, clientProgram: program }
   const clients = { source: way.source, port: system.clientPort }
-  const ports = await clusterPorts(nodes, clients, processes, proxy, wallClocks, disk)
+  const ports = await clusterPorts(nodes, clients, processes, proxy, wallClocks, disk, launchers?.port)
+  const lostOfOptional = [program, disks, launchers].flatMap((part) => part?.lost ?? [])
   return {
     nodes: layout.nodes.map(({ name }) => name),
     ports,
@@ -285,7 +292,7 @@ async function assembleCluster(
       ...disks?.facts,
     },
     ...disks?.ofCluster,
-    lost: AbortSignal.any([lease.lost, limits.signal, way.lost, program?.lost ?? [], disks?.lost ?? []].flat()),
+    lost: AbortSignal.any([lease.lost, limits.signal, way.lost, ...lostOfOptional]),
     ...(wallClocks && { clockDoubts: () => wallClocks.doubts() }),
     ...limits.ofCluster,
     open: (name) => system.open(nodeNamed(layout.nodes, name), options.settings, live, layout.nodes),
@@ -295,10 +302,7 @@ async function assembleCluster(
     ...systemQuestions(system, () => layout.nodes, options.settings, live),
     watch: disk?.watching(watch) ?? watch,
     ...(proxy && { messages: proxy }),
-    ...(raftLog && {
-      saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog, directory, disks === undefined),
-      copyRaftLog: (name: string, directory: string) => copyRaftLog(nodeNamed(nodes, name), raftLog, directory),
-    }),
+    ...raftLogsOf(system, { nodes, disks }, processes),
     probe: serverProbe(options.run, nodes),
     findValues: (values, only) => findValues(nodes, values, only),
     packages: () => packageLists(nodes, (node) => serverImage({ ...options, image }, node)),
@@ -310,6 +314,18 @@ async function assembleCluster(
         const report = onProgress ?? ((text: string) => process.emitWarning(text))
         report(`not removed: ${leftOf(options)}\n  why: ${messageOf(error)}`)
       }),
+  }
+}
+
+function raftLogsOf(
+  { raftLog }: ContainerSystem,
+  { nodes, disks }: Pick<Started, 'nodes' | 'disks'>,
+  processes: ProcessPort,
+): Pick<AsyncCluster, 'saveRaftLogs' | 'copyRaftLog'> {
+  if (raftLog === undefined) return {}
+  return {
+    saveRaftLogs: (directory) => saveRaftLogs(nodes, processes, raftLog, directory, disks === undefined),
+    copyRaftLog: (name, directory) => copyRaftLog(nodeNamed(nodes, name), raftLog, directory),
   }
 }
 

@@ -11,6 +11,7 @@ import type { WatchCluster, Watched, WatchedEvent } from '../../contracts/watch.
 import { messageOf } from '../../core/errors.ts'
 import { matchesLine } from '../host/log-lines.ts'
 import type { EngineTraits } from './engine/engine-traits.ts'
+import type { LinesPort } from './lines/lines-port.ts'
 import { LogTail } from './logs/log-tail.ts'
 import type { DockerNode } from './node.ts'
 
@@ -25,6 +26,7 @@ export type WatchedContainers = {
   /** The restart policy of each node, if the user has configured the containers. */
   readonly policies?: ReadonlyMap<string, string | undefined>
   readonly proxy?: Pick<PeerProxy, 'watch'> | undefined
+  readonly lines?: Pick<LinesPort, 'watch'> | undefined
   readonly stopped: AbortSignal
   readonly onProgress?: ((text: string) => void) | undefined
 }
@@ -46,6 +48,7 @@ export function containerWatch(containers: WatchedContainers): WatchCluster {
   const watch = new ContainerWatch(containers)
   return (watched, notify) => {
     if (watched.on === 'file' || watched.on === 'mark') return false
+    if (watched.on === 'held-line') return containers.lines?.watch(notify) ?? false
     if (watched.on !== 'message') watch.add({ watched, notify, sinceMs: engineNowMs(containers) })
     else if (containers.proxy?.watch === undefined) return false
     else containers.proxy.watch(watched.pattern, notify)

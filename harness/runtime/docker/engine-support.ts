@@ -3,8 +3,8 @@ import { messageOf } from '../../core/errors.ts'
 import type { EngineTraits } from './engine/engine-traits.ts'
 import { trialOfEngine } from './engine-trial.ts'
 
-/** The reasons why the engine cannot limit a CPU, or its clocks cannot be skewed. A field is absent if none is known. */
-export type EngineRefusals = { readonly cpu?: string; readonly clocks?: string }
+/** The reasons why the engine cannot limit a CPU, skew clocks, or hold threads at log lines. A field is absent if none is known. */
+export type EngineRefusals = { readonly cpu?: string; readonly clocks?: string; readonly lines?: string }
 
 /** Asks the engine which faults it cannot inject. Never rejects, since starting a cluster reports a missing engine. */
 export async function tryEngine(): Promise<EngineRefusals> {
@@ -35,4 +35,15 @@ export const tryClocks: () => Promise<EngineRefusals> = trialOfEngine(
     return clocks === undefined ? {} : { clocks: `in a trial container, ${clocks}` }
   },
   (error) => ({ clocks: `the trial of a clock helper failed: ${messageOf(error)}` }),
+)
+
+/** Tests whether the engine's kernel lets the launcher stop a thread at a log line. */
+export const tryLauncher: () => Promise<EngineRefusals> = trialOfEngine(
+  'launcher',
+  async (docker, kind) => {
+    const { checkLauncher } = await import('./lines/launchers.ts')
+    const lines = await checkLauncher(docker, kind)
+    return lines === undefined ? {} : { lines }
+  },
+  (error) => ({ lines: `the trial of the launcher failed: ${messageOf(error)}` }),
 )

@@ -18,6 +18,7 @@ import type { DataVolume } from './disk/node-disk.ts'
 import { remedyFor } from './engine/engine-errors.ts'
 import { execIn } from './exec.ts'
 import type { Labels } from './labels.ts'
+import type { Launchers } from './lines/launchers.ts'
 import { NodeContainer } from './node-container.ts'
 import { CONTAINER_KINDS } from './rights.ts'
 
@@ -44,6 +45,8 @@ export type NodeSetting = {
   readonly disks?: ClusterDisks | undefined
   /** Renews a node's clock helper. If this function is given, each server waits for that helper before it starts. */
   readonly followClock?: ((node: string) => Promise<void>) | undefined
+  /** If given, each server runs under the launcher, which can hold its threads at log lines. */
+  readonly launchers?: Launchers | undefined
 }
 
 /** The helper's image keeps the program that delays a server's start here. The engine copies it into an empty volume at this path. */
@@ -129,9 +132,17 @@ function gateMounts({ prefix, followClock }: NodeSetting, { name }: NodeAddress)
   return followClock ? [{ Type: 'volume', Source: `${prefix}-${name}-gate`, Target: GATE_FOLDER, ReadOnly: true }] : []
 }
 
-async function gated({ docker, images }: NodeSetting, command: readonly string[]): Promise<readonly string[]> {
+/** The launcher comes first, because the clock helper expects the server at the exec that follows the gate. */
+async function commandOf(
+  setting: NodeSetting,
+  { name }: NodeAddress,
+  { command }: ContainerSpec,
+): Promise<readonly string[]> {
+  const { docker, images, followClock, launchers } = setting
+  if (followClock === undefined && launchers === undefined) return command
   const own = command.length === 0 ? (await docker.getImage(images.server).inspect()).Config : undefined
-  return [`${GATE_FOLDER}/ordeal-gate`, own?.Entrypoint ?? [], own?.Cmd ?? command].flat()
+  const gated = [followClock ? `${GATE_FOLDER}/ordeal-gate` : [], own?.Entrypoint ?? [], own?.Cmd ?? command].flat()
+  return launchers?.commandOf(name, gated) ?? gated
 }
 
 async function wipe(setting: NodeSetting, node: NodeAddress, spec: ContainerSpec): Promise<void> {
@@ -165,13 +176,14 @@ async function startServer(
   const { docker, images, prefix, labels } = setting
   const container = new NodeContainer(docker, images.server, `${prefix}-${node.name}`, labels)
     .withNetworkMode(`container:${helper}`)
-    .withCommandLine(setting.followClock ? await gated(setting, spec.command) : spec.command)
+    .withCommandLine(await commandOf(setting, node, spec))
     // Podman and some images set a proxy, through which traffic between nodes would bypass every partition.
     .withEnvironment({ NO_PROXY: '*', no_proxy: '*', ...spec.environment })
     .withRights(spec.rights)
     .withLimits({ ...(spec.memoryLimit !== undefined && { memoryBytes: spec.memoryLimit }), ...setting.limits })
   if (spec.user !== undefined) container.withUser(spec.user)
   const plain = volumes.map(({ name, path }) => ({ Type: 'volume' as const, Source: name, Target: path }))
-  container.withMounts([...(setting.disks?.of(node.name)?.mounts ?? plain), ...gateMounts(setting, node)])
+  const data = setting.disks?.of(node.name)?.mounts ?? plain
+  container.withMounts([data, gateMounts(setting, node), setting.launchers?.mount ?? []].flat())
   return (await container.start()).getId()
 }

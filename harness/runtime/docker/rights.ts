@@ -134,6 +134,14 @@ export const CONTAINER_KINDS = {
     writableFolders: [],
     shares: 'processes and AppArmor profile of the server; it has no network',
   },
+  lines: {
+    name: 'helper of the launchers',
+    does: 'connects ordeal to the launchers in the servers, which need no rights; exists only with `hold` or `exact`, and for a second as a trial',
+    capabilities: {},
+    writableFolders: [],
+    writes: 'its volume, which the servers can read',
+    shares: 'none; it has no network',
+  },
   signals: {
     name: 'signals to a server',
     does: 'pauses and resumes a server on an engine without a freezer, inspects its threads, and kills single processes of it; lives for a moment',

@@ -12,7 +12,7 @@ export function localWatch(
   stopped: AbortSignal,
 ): WatchCluster {
   return (watched, notify) => {
-    if (watched.on === 'message' || watched.on === 'mark') return false
+    if (watched.on === 'message' || watched.on === 'mark' || watched.on === 'held-line') return false
     for (const { name: node, log, listeners } of servers) {
       if (watched.on === 'log') {
         const onLine = (text: string, agoNs: number) => {

@@ -17,7 +17,7 @@ export class Watches {
   }
 
   add(watched: Watched, notify: Notify): boolean {
-    if (watched.on === 'log' || watched.on === 'file') return false
+    if (watched.on === 'log' || watched.on === 'file' || watched.on === 'held-line') return false
     if (watched.on === 'mark') {
       this.#ofMarks.push({ name: watched.name, notify })
       return true

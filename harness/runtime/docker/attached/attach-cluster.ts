@@ -172,6 +172,7 @@ async function clusterOf(
     traits,
     nodes,
     policies,
+    lines: owner?.lines,
     containerOf: ({ server }) => server.id,
     stopped,
     onProgress,

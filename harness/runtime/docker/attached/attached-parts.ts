@@ -13,6 +13,7 @@ import { DiskPort } from '../disk/disk-port.ts'
 import type { Engine } from '../engine/engine.ts'
 import { allDone } from '../in-turn.ts'
 import { clusterLabels, type Labels } from '../labels.ts'
+import type { LinesPort } from '../lines/lines-port.ts'
 import { nodeNamed } from '../node-named.ts'
 import { allAddresses } from '../ports/nft-rules.ts'
 import { type ProcessPort, processPort } from '../ports/process-port.ts'
@@ -33,6 +34,7 @@ export type Owner = {
   /** The node name of each container, in order. */
   readonly nodes: readonly string[]
   readonly disks?: ClusterDisks | undefined
+  readonly lines?: LinesPort | undefined
 }
 
 export type PartsOptions = {
@@ -116,7 +118,7 @@ export class AttachedParts {
     const disk = owner?.disks && new DiskPort(owner.nodes, owner.disks)
     const hasTrap = (node: string) => disk?.hasTrap(node) === true
     const processes = processPort(nodes, () => following.now(), owner?.disks, hasTrap)
-    const ports = await clusterPorts(nodes, clients, processes, undefined, this.#clocks, disk)
+    const ports = await clusterPorts(nodes, clients, processes, undefined, this.#clocks, disk, owner?.lines)
     this.#ports = ports
     await following.begin(docker, ports.renew)
     return {

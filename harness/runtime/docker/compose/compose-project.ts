@@ -13,12 +13,14 @@ import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { nodesWithClients } from '../../../core/roles.ts'
 import { undoLater } from '../../host/cleanup.ts'
 import { type AttachedSystem, type AttachOptions, attachCluster } from '../attached/attach-cluster.ts'
+import type { Owner } from '../attached/attached-parts.ts'
 import { Keeper, REQUESTS_END_MS } from '../attached/keeper.ts'
 import { createNetwork } from '../cluster-network.ts'
 import { type ClusterDisks, disksFor } from '../disk/cluster-disks.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
 import { linksTag } from '../images/links-image.ts'
 import { CLUSTER_LABEL, clusterLabels, type Labels, TAGS_LABEL } from '../labels.ts'
+import { Launchers } from '../lines/launchers.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { createLease, type Lease } from '../reaping/lease.ts'
 import { removeCluster } from '../reaping/reaper.ts'
@@ -36,6 +38,7 @@ import { hooksOf } from './post-start.ts'
 import { type ComposeConfig, mayKeepData, membersOf } from './project-config.ts'
 import { moveOntoDisks } from './project-disks.ts'
 import { withAllowedImages } from './project-images.ts'
+import { commandsOf, withLaunchers } from './project-launchers.ts'
 import { type Created, startServices } from './start-services.ts'
 
 /** `containers` lists the nodes of the run. The compose file must still define each of them. */
@@ -49,6 +52,8 @@ export type ProjectOptions = Omit<AttachOptions, 'owner'> & {
   /** This hook runs when the services have started, before ordeal attaches to them. */
   readonly before?: () => Promise<void>
 }
+
+type StartedProject = Pick<Owner, 'labels' | 'lost' | 'lines'>
 
 const OUTPUT_LINES = 20
 /** This script tries the address $0 and the port $1 for two seconds, because a container for each try would be costly. */
@@ -82,10 +87,10 @@ export async function startProject(system: AttachedSystem & Placed, options: Pro
   const disks = await disksFor(system, options, engine.docker)
   const project = new Project(engine, withStandIn(config, seed), options, disks)
   try {
-    const { labels, lost } = await project.start()
+    const started = await project.start()
     await before?.()
     const containers = options.containers.map((node) => containerOf(project.name, node))
-    const owner = { labels, lost, disks, nodes: options.containers }
+    const owner = { ...started, disks, nodes: options.containers }
     const cluster = await project.follow(
       await attachCluster(system, { ...attaching, containers, owner, signal: project.signal }),
     )
@@ -146,7 +151,7 @@ class Project {
     return `the compose project ${this.name}; remove it with: ordeal clean ${this.#options.run}`
   }
 
-  start(): Promise<{ readonly labels: Labels; readonly lost: AbortSignal }> {
+  start(): Promise<StartedProject> {
     const started = this.#start()
     this.#starting = started.catch(() => {})
     return started
@@ -214,7 +219,7 @@ class Project {
     )
   }
 
-  async #start(): Promise<{ readonly labels: Labels; readonly lost: AbortSignal }> {
+  async #start(): Promise<StartedProject> {
     const [{ docker }, labels, name] = [this.#engine, this.#labels, this.name]
     const { file, onProgress, onWarning } = this.#options
     const helperImage = linksTag()
@@ -238,7 +243,9 @@ class Project {
       )
     const config = await withAllowedImages(docker, isolated, { onMessage: onWarning, signal: this.signal })
     if (builds.length > 0) await this.#compose(config, `build the images of ${file}`, ['build', ...builds])
-    await this.#create(config)
+    const place = { docker, prefix: name, image: helperImage, labels, stopped: this.#stopping.signal }
+    const launchers = await Launchers.startIfNeeded(place, this.#options)
+    await this.#create(config, launchers)
     this.#created = membersOf(this.#config).map((member) => ({
       ...member,
       server: docker.getContainer(containerOf(name, member.name)),
@@ -251,18 +258,24 @@ class Project {
       signal: this.signal,
       onProgress,
     })
-    return { labels, lost: lease.lost }
+    return {
+      labels,
+      lost: AbortSignal.any([lease.lost, launchers?.lost ?? []].flat()),
+      lines: launchers?.port,
+    }
   }
 
-  async #create(config: ComposeConfig): Promise<void> {
+  async #create(config: ComposeConfig, launchers: Launchers | undefined): Promise<void> {
     const { file, onWarning } = this.#options
     const create = (from: ComposeConfig) =>
       this.#compose(from, `create the containers of ${file}`, ['up', '--no-start', '--no-build'])
     await create(config)
-    if (this.#disks === undefined) return
+    if (this.#disks === undefined && launchers === undefined) return
     const [{ docker }, members] = [this.#engine, membersOf(this.#config)]
     const project = { docker, name: this.name, labels: this.#labels, members, onWarning }
-    await create(await moveOntoDisks(this.#disks, config, project))
+    const commands = launchers && (await commandsOf(docker, this.name, members))
+    const moved = this.#disks === undefined ? config : await moveOntoDisks(this.#disks, config, project)
+    await create(launchers && commands ? withLaunchers(moved, commands, launchers) : moved)
   }
 
   /** The engine starts a container sooner than compose does. Compose is needed for hooks, secrets and configs, and explains a failure. */

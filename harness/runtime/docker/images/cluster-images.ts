@@ -36,15 +36,18 @@ export type ClusterImages = {
 export async function getLinksImage(observer: ImageObserver): Promise<void> {
   const { docker, host } = await connectEngine()
   // A failed build may take minutes, so it is not tried again.
-  if (olderLinks.host === host) return
+  if (olderLinks.inUse?.host === host) return
   try {
     await getImage(docker, { title: 'the helper containers', recipe: LINKS_IMAGE }, observer)
-    olderLinks.host = undefined
+    olderLinks.inUse = undefined
   } catch (error) {
     observer.signal?.throwIfAborted()
-    if (!(error instanceof EnvironmentError) || !(await imageExists(docker, OLDER_LINKS))) throw error
-    olderLinks.host = host
-    observer.onMessage?.(`note: using the older helper image ${OLDER_LINKS}: ${error.message.replace(/:?\n.*/s, '')}`)
+    if (!(error instanceof EnvironmentError)) throw error
+    const exists = await Promise.all(OLDER_LINKS.map((older) => imageExists(docker, older)))
+    const tag = OLDER_LINKS[exists.indexOf(true)]
+    if (tag === undefined) throw error
+    olderLinks.inUse = { host, tag }
+    observer.onMessage?.(`note: using the older helper image ${tag}: ${error.message.replace(/:?\n.*/s, '')}`)
   }
 }
 

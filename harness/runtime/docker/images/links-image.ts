@@ -11,12 +11,15 @@ export const LINKS_IMAGE: ImageRecipe = {
   base: DEBIAN_BASE,
 }
 
-/** The image of ordeal 0.5.0. It does all that today's does, except that its clock faults miss programs with musl on arm64. */
-export const OLDER_LINKS = 'ordeal/links:3-ee0f70a4b1d7'
+/** The clock faults of this image, which is that of ordeal 0.5.0, miss programs with musl on arm64. */
+export const LINKS_WITHOUT_MUSL = 'ordeal/links:3-ee0f70a4b1d7'
 
-/** `host` is the engine in use if that has only the older image. `getLinksImage` keeps it current. */
-export const olderLinks: { host: string | undefined } = { host: undefined }
+/** The images of earlier releases, the newest first. They have no launcher, and otherwise do what today's does. */
+export const OLDER_LINKS: readonly string[] = ['ordeal/links:3-19c5dcce241c', LINKS_WITHOUT_MUSL]
+
+/** `inUse` is set if the engine at its `host` has only an older image. `getLinksImage` keeps it current. */
+export const olderLinks: { inUse: { readonly host: string; readonly tag: string } | undefined } = { inUse: undefined }
 
 export function linksTag(): string {
-  return olderLinks.host === undefined ? imageTag(LINKS_IMAGE) : OLDER_LINKS
+  return olderLinks.inUse?.tag ?? imageTag(LINKS_IMAGE)
 }

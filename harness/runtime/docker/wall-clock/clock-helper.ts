@@ -2,7 +2,7 @@
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
-import { OLDER_LINKS } from '../images/links-image.ts'
+import { LINKS_WITHOUT_MUSL } from '../images/links-image.ts'
 import { type HelperKind, sharesProcesses } from '../ports/stop-signals.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
 import { engineOf } from '../run-once.ts'
@@ -69,7 +69,7 @@ export async function restoreClocks(server: Docker.Container, kind: HelperKind):
 
 /** Patches a process in a temporary container, and resolves with the reason if the engine's kernel does not allow that. */
 export async function tryPatch(docker: Docker, kind: HelperKind): Promise<string | undefined> {
-  if (kind.image === OLDER_LINKS && (await docker.version()).Arch === 'arm64')
+  if (kind.image === LINKS_WITHOUT_MUSL && (await docker.version()).Arch === 'arm64')
     return 'the older helper image misses programs with musl on arm64, so load or build the current image links'
   const options = { ...helperOptions(kind), Entrypoint: ['sh', '-c', 'sleep infinity & exec ordeal-clock'] }
   return withContainer(docker, 'clock', options, async (helper) => {

@@ -4,10 +4,11 @@ import { PlanRunner } from '../../../../harness/conductor/plan/runner.ts'
 import { isPlan, plan } from '../../../../harness/contracts/plan.ts'
 import { AsyncHost } from '../../../../harness/run/drive/async-host.ts'
 import { cut } from '../../../../nemesis/families/cut.ts'
+import { hold } from '../../../../nemesis/families/hold.ts'
 import { FAULT_FAMILIES } from '../../../../nemesis/index.ts'
 
 export const NODES = ['n1', 'n2', 'n3']
-export const family = (type) => [...FAULT_FAMILIES, cut].find((each) => each.type === type)
+export const family = (type) => [...FAULT_FAMILIES, cut, hold].find((each) => each.type === type)
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 
@@ -55,10 +56,10 @@ export async function staged(steps, options = {}) {
       timeNs: (timeMs ?? 1) * 1e6,
       untilPlansEnd: timeMs === undefined,
     })
-    for (const [ms, { on = 'log', node, text, trap, agoNs }] of Object.entries(events))
+    for (const [ms, { on = 'log', node, text, ...more }] of Object.entries(events))
       setTimeout(() => {
         for (const { watched, notify } of watches)
-          if (watched.on === on && (on !== 'log' || watched.pattern.test(text))) notify({ node, text, trap, agoNs })
+          if (watched.on === on && (on !== 'log' || watched.pattern.test(text))) notify({ node, text, ...more })
       }, Number(ms))
     for (const [ms, op] of Object.entries(ops))
       setTimeout(() => runner.note({ index: 0, time: Date.now() * 1e6, process: 0, value: null, ...op }), Number(ms))

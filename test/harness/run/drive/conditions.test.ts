@@ -6,6 +6,7 @@ import { LeaderLog } from '../../../../harness/run/drive/leader-log.ts'
 const act = (verb, ...nodes) => ({ port: 'process', do: verb, nodes })
 const drop = (grudge, fault = 0) => ({ port: 'links', do: 'drop', fault, grudge })
 const lossy = (lossPpm) => ({ port: 'quality', do: 'set', fault: 0, links: { n1: ['n2', 'n3'] }, quality: { lossPpm } })
+const onLine = (verb) => ({ port: 'lines', do: verb, nodes: ['n1'], ...(verb !== 'trap' && { fault: 0 }) })
 const beside = (...others) => ({
   nodes: 1 + others.length,
   roles: [{ role: 'kv' }, ...others.map((other) => ({ clients: false, ...other }))],
@@ -25,6 +26,9 @@ describe('the connected majority', () => {
     ['the restart of a paused node', 'n1,n2,n3', [act('pause', 'n1'), act('power', 'n1'), act('start', 'n1')]],
     ['the resumption of a dead node', 'n2,n3', [act('kill', 'n1'), act('resume', 'n1')]],
     ['a request to shut down', 'n2,n3', [{ port: 'shutdown', do: 'request', nodes: ['n1'] }]],
+    ['a trap for a log line', 'n1,n2,n3', [onLine('trap')]],
+    ['the hold of a thread', '', [onLine('hold')]],
+    ['the end of a hold', 'n1,n2,n3', [onLine('hold'), onLine('free')]],
     ['a one-way partition', 'n2,n3', [drop({ n1: ['n2', 'n3'] })]],
     ['one cut link', 'n1,n2,n3', [drop({ n1: ['n2'] })]],
     ['one cut link and the kill of the third node', '', [drop({ n1: ['n2'] }), act('kill', 'n3')]],

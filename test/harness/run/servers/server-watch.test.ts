@@ -11,6 +11,8 @@ const STEPS = {
   killOther: on('process', 'kill', { nodes: ['n2'] }),
   start: on('process', 'start'),
   pause: on('process', 'pause'),
+  hold: on('lines', 'hold', { fault: 0 }),
+  free: on('lines', 'free', { fault: 0 }),
   pauseOther: on('process', 'pause', { nodes: ['n2'] }),
   resume: on('process', 'resume'),
   power: on('process', 'power', { fault: 1 }),
@@ -108,6 +110,12 @@ describe('the cause of an exit', () => {
 
   it('is a partition if the system declares that', () => {
     expect(causes('cut EXIT join UP LATER OK EXIT', { system: { exitsWhenCutOff: true } })).toBe('partition ?')
+  })
+
+  it('is the hold of a thread wherever a pause would be', () => {
+    const options = { system: { exitsWhenCutOff: true } }
+    expect(causes('hold LATER free EXIT UP OK EXIT', options)).toBe('partition ?')
+    expect([causes('hold free LATER OK EXIT', options), causes('hold EXIT')]).toEqual(['?', '?'])
   })
 
   it('is the pause of that node if the system declares that it exits when it is cut off', () => {

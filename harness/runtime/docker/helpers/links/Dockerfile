@@ -2,6 +2,7 @@
 # them (bash's /dev/udp). Holds the daemon that makes links bad and measures them, which starts when a fault needs it.
 # Also holds the relay, which carries the connections of clients that have no route to the nodes, and the two programs
 # that skew a server's clocks. The gate has a folder of its own, which the engine copies into a volume for the server.
+# So has the launcher, which holds a server's thread at a log line, and reaches ordeal through ordeal-lines.
 ARG BASE
 FROM ${BASE}
 COPY *.c *.h /source/
@@ -13,6 +14,8 @@ RUN tools='gcc libc6-dev libnetfilter-queue-dev' compile='cc -O2 -Wall -Wextra -
  && $compile /source/ordeal-relay.c -o /usr/local/bin/ordeal-relay \
  && $compile /source/ordeal-clock.c -o /usr/local/bin/ordeal-clock \
  && mkdir /.ordeal-gate && $compile -static -s /source/ordeal-gate.c -o /.ordeal-gate/ordeal-gate \
+ && $compile /source/ordeal-lines.c -o /usr/local/bin/ordeal-lines \
+ && mkdir /.ordeal-launcher && $compile -static -s /source/ordeal-launcher.c -o /.ordeal-launcher/ordeal-launcher \
  && rm -rf /var/lib/apt/lists/* /source \
  && apt-get purge -y --auto-remove -o APT::AutoRemove::SuggestsImportant=false $tools \
  && apt-get clean
