@@ -26,6 +26,7 @@ import { CASES as everySetting } from './every-setting.ts'
 import { CASES as failovers } from './failovers/cases.ts'
 import { CASES as falseGreens } from './false-greens.ts'
 import { CASES as firstStart } from './first-start.ts'
+import { CASES as heldLines } from './held-lines/cases.ts'
 import { CASES as installation } from './installation.ts'
 import { CASES as isolation } from './isolation/cases.ts'
 import { CASES as kafka } from './kafka/cases.ts'
@@ -78,6 +79,7 @@ export const SUITES = {
   failovers,
   'false-greens': falseGreens,
   'first-start': firstStart,
+  'held-lines': heldLines,
   'other-machines': otherMachines,
   installation,
   isolation,
