@@ -14,6 +14,7 @@
  */
 
 import { FAULT_FAMILIES, MISHAPS, parseNemesis, targetOf } from '../../nemesis/index.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import { CRASH_POINTS } from '../core/crash-points.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
@@ -98,18 +99,23 @@ export function nemesesOf(
   })
 }
 
+function planHintFor({ type, needs }: FaultFamily): string {
+  const hint = (step: string, page: string): string =>
+    `Give a plan, such as --nemesis '[{ ${step}, for: 1s }]'. See docs/reference/${page}.`
+  if (needs.includes('lines')) return hint(`when: { log: leader }, ${type}: it`, 'plans.md')
+  if (needs.includes('requests')) return hint(`at: 5s, ${type}: ${APP}`, 'services.md')
+  return hint(`at: 5s, ${type}: one`, 'mishaps.md')
+}
+
 /** Parses a family with its target. The error for an unknown name also offers the names of the shipped plans. */
 function requestOf(word: string, names: readonly string[], { system, settings }: Place): NemesisRequest {
   const [name = ''] = word.split(':').map((part) => part.trim())
   const families = FAULT_FAMILIES.map(({ type }) => type)
   if (families.includes(name)) return parseNemesis(word, names)
   const verb = MISHAPS.find(({ type }) => type === name)
-  const [nodes, page] = verb?.needs.includes('requests')
-    ? [APP, 'docs/reference/services.md']
-    : ['one', 'docs/reference/mishaps.md']
   if (verb !== undefined)
     throw new UsageError('UNKNOWN_NEMESIS', `'${name}' is never drawn at random, and runs only as a step of a plan`, {
-      hint: `Give a plan, such as --nemesis '[{ at: 5s, ${name}: ${nodes}, for: 1s }]'. See ${page}.`,
+      hint: planHintFor(verb),
     })
   if (name === RISKS)
     throw new UsageError('UNKNOWN_NEMESIS', `'${word}' cannot be used here, because each risk needs a run of its own`, {

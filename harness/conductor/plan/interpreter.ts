@@ -353,9 +353,11 @@ export function* dropResult(task: Task<unknown>): Task {
 /** Returns the error for a trigger that did not fire often enough. `withinNs` is undefined if the run ended before the timeout. */
 function neverFired(trigger: Trigger, howOften: string, withinNs: number | undefined): Missed {
   const what = `the trigger '${triggerText(trigger)}' ${howOften}`
+  const isExact = trigger.on === 'log' && trigger.isExact === true
+  const cause = `add a step that causes the ${isExact ? 'line on stdout or stderr while this one waits' : 'event'}.`
   return withinNs === undefined
-    ? new RunEnded(`${what} before the run ended`, 'Give a longer `--time`, or add a step that causes the event.')
-    : new Missed(`${what} in a wait of ${seconds(withinNs)}`, 'Raise `within`, or add a step that causes the event.')
+    ? new RunEnded(`${what} before the run ended`, `Give a longer \`--time\`, or ${cause}`)
+    : new Missed(`${what} in a wait of ${seconds(withinNs)}`, `Raise \`within\`, or ${cause}`)
 }
 
 /** Identifies a step by its source line and action, because a TypeScript plan creates new step objects in each iteration. */
