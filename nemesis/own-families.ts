@@ -4,11 +4,17 @@ import { isDeepStrictEqual } from 'node:util'
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
 import { HarnessError } from '../harness/core/errors.ts'
 import { FAMILIES_WITH_STEP } from '../harness/core/faults/built-in.generated.ts'
-import type { OwnFamilies } from '../harness/core/faults/conduct.ts'
+import { type OwnFamilies, takesStep } from '../harness/core/faults/conduct.ts'
 import { BUILT_IN_FAMILIES, isUsersFamily, PLAN_FAMILIES } from './index.ts'
 
 /** A fault that a run has applied. */
 type Injected = { readonly family: FaultFamily; readonly applied: AppliedFault }
+
+/** Returns true if one of these faults sets a node's clock, or makes it jump. */
+export function movesClocks(faults: readonly Injected[]): boolean {
+  const own = ownFamiliesOf(faults)
+  return faults.some(({ family }) => takesStep(family.type, own, 'clock set', 'clock jump', 'wall-clock set'))
+}
 
 /** Describes the user-defined families among these faults, or returns undefined if all are built in. */
 export function ownFamiliesOf(faults: readonly Injected[]): OwnFamilies | undefined {

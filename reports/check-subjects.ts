@@ -15,7 +15,7 @@ const SUBJECTS = new Map(
     delivery: 'message delivery',
     terms: 'the nodes’ terms',
     leadership: 'leader election',
-    'lease-expiry': 'expiry of leases',
+    'lease-expiry': 'the minimum lifetime of leases',
     log: 'the records that consumers read',
     watch: 'the events that watchers got',
     isolation: 'transaction isolation',

@@ -13,6 +13,7 @@ import type { ClientRequest } from './client.ts'
 import { optionsOfSystem, type Placed } from './file-system.ts'
 import type { Generator } from './generator.ts'
 import type { OptionTable, Settings } from './options.ts'
+import type { WorkloadProgress } from './progress.ts'
 import type { SystemFacts } from './system-facts.ts'
 
 export type WorkloadContext = {
@@ -72,6 +73,8 @@ export type WorkloadClosing = {
   readonly compares?: { readonly f: string; readonly value?: Json; part?(answer: Json): Json }
   /** For a function that can succeed although the system does nothing, this tells whether an answer shows work. */
   readonly isServed?: { readonly [f: string]: (answer: Json) => boolean }
+  /** Says what the system must do by itself at the end, such as to deliver messages. Without it, answers to requests are enough. */
+  readonly progress?: (settings: Settings) => WorkloadProgress
   /** If set, the final phase times the recovery, so the workload resumes only after it. */
   readonly comesLast?: true
   /**

@@ -45,8 +45,9 @@ export function warnOfUnwritten(directory: string, failed: readonly FailedReport
     onMessage?.(`warning: ${displayPath(join(directory, file))} was not written: ${message}`)
 }
 
-/** A test that passes prints no report, so it must name its skipped checks in another way. */
-export function warnOfSkippedChecks({ record }: FinishedRun, { onMessage }: Observer): void {
+/** A test that passes prints no report, so it must name its skipped checks and slow answers in another way. */
+export function warnOfPassedRun({ record }: FinishedRun, { onMessage }: Observer): void {
   const { system, seed } = record.scenario
+  if (record.closing?.warning) onMessage?.(`warning: ${system}, seed ${seed}: ${record.closing.warning}`)
   for (const text of skippedChecks(record)) onMessage?.(`warning: ${system}, seed ${seed}, was not judged by ${text}`)
 }

@@ -23,6 +23,7 @@ export function seenByActors(
   const { record: closing, results: closingResults, notChecked } = actors.closing.conclude()
   return {
     closingResults,
+    ...(closing.warning && { warnings: [closing.warning] }),
     families: parts.families,
     plans: parts.plans,
     isSimulated: parts.runtime.kind === 'sim',

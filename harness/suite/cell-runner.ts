@@ -38,7 +38,7 @@ import type { Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
 import { executeKeepingViolation, finalIfRecorded, mayRetry, withoutRetry } from '../execute/recorded-before-error.ts'
 import { tryRisks } from '../execute/try-risks.ts'
-import { warnOfSkippedChecks, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
+import { warnOfPassedRun, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { withLostWrite } from '../run/judge/lost-write.ts'
@@ -161,7 +161,7 @@ export async function runAsCell(
     ...fingerprintOf(prepared.system, [directory]),
   }
   warnOfUnknownNames(known, run.kinds, observer)
-  if (run.status === 'passed') warnOfSkippedChecks(finished, observer)
+  if (run.status === 'passed') warnOfPassedRun(finished, observer)
   if (keeps(run)) return { ...run, folder: withReports(finished, observer) }
   for (const folder of preparedIn.keys()) rmSync(folder, { recursive: true, force: true })
   return run

@@ -9,7 +9,7 @@ import { DEFAULTS } from '../core/defaults.ts'
 import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { executeRun } from '../execute/execute-run.ts'
-import { warnOfSkippedChecks, writeRunReports } from '../execute/write-reports.ts'
+import { warnOfPassedRun, writeRunReports } from '../execute/write-reports.ts'
 import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { getImages } from '../runtime/start.ts'
@@ -74,7 +74,7 @@ export function scenario(name: string, given: ScenarioTest = {}, ...further: nev
       printRisks(riskLines(record))
       const hasPassed = record.expectationMet ?? record.verdict === 'valid'
       if (!hasPassed) throw failure(scenarioText(record, history, displayPath(directory)))
-      warnOfSkippedChecks(finished, observerOfTest(signal))
+      warnOfPassedRun(finished, observerOfTest(signal))
     })
   })
 }

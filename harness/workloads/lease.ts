@@ -24,7 +24,8 @@ const TTLS_MS = [1_000, 2_000, 3_000]
 const KEEP_ALIVES_MAX = 40
 const OPERATIONS_PER_KEEP_ALIVE = 4
 
-type Lease = { readonly key: string; readonly keepAlives: number; readonly isGranted: boolean }
+/** A lease `isOld` if it began before the last heal. */
+type Lease = { readonly key: string; readonly keepAlives: number; readonly isGranted: boolean; readonly isOld?: true }
 type State = { readonly leases: readonly Lease[]; readonly next: number }
 
 const ttlMs = v.pipe(v.number(), v.safeInteger(), v.minValue(1))
@@ -45,14 +46,18 @@ export const lease: Workload = {
     { f: 'grant', value: Math.min(...TTLS_MS), key: probeKey(number) },
     { f: 'exists', value: null, key: EMPTY_KEY },
   ],
-  closing: { writeTo: (key) => ({ f: 'grant', value: Math.min(...TTLS_MS), key }), compares: { f: 'exists' } },
+  closing: {
+    writeTo: (key) => ({ f: 'grant', value: Math.min(...TTLS_MS), key }),
+    compares: { f: 'exists' },
+    progress: () => ({ grants: 'grant', exists: 'exists' }),
+  },
   checkers: ['lease-expiry', 'stats'],
 }
 
 function draw(state: State, random: Random) {
   const { leases, next } = state
   const granted = leases.filter(({ isGranted }) => isGranted)
-  if (leases.length < LEASES || granted.length === 0) {
+  if (leases.filter(({ isOld }) => !isOld).length < LEASES || granted.length === 0) {
     const fresh = { key: keyName(next), keepAlives: random.integer(0, KEEP_ALIVES_MAX), isGranted: false }
     const request = { f: 'grant', value: random.pick(TTLS_MS), key: fresh.key }
     return { request, state: { leases: [...leases, fresh], next: next + 1 } }
@@ -64,6 +69,9 @@ function draw(state: State, random: Random) {
 }
 
 function observe(state: State, { type, f, key, value }: GeneratorEvent): State {
+  // The closing phase waits for the old leases to end. They do so sooner without renewals, and new ones take their place at once.
+  if (f === 'heal-all')
+    return { ...state, leases: state.leases.map((each) => ({ ...each, keepAlives: 0, isOld: true })) }
   if (type === 'invoke' || (f !== 'grant' && value !== false)) return state
   if (f === 'grant' && type === 'ok') return changed(state, key, { isGranted: true })
   return { ...state, leases: state.leases.filter((each) => each.key !== key) }

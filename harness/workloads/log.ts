@@ -5,6 +5,7 @@
  */
 
 import type { Workload } from '../contracts/workload.ts'
+import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { clients, onWorkers } from '../generator/route.ts'
@@ -47,8 +48,19 @@ export const log: Workload = {
   closing: {
     compares: { f: 'poll', value: 'next', part: (answer) => nextOf(answer) ?? 0 },
     writeTo: (key, value) => ({ f: 'send', value, key }),
+    progress: () => ({
+      receives: { poll: hasContinued },
+      sends: { send: () => true },
+      alone: { f: 'poll', value: 'next', key: keyName(0) },
+    }),
   },
   checkers: ['log', 'stats'],
+}
+
+/** A broker that only replays old records also answers a poll from the beginning, so such a poll shows nothing unless it is empty. */
+function hasContinued(answer: Json): boolean | undefined {
+  const { from, records } = answer as { readonly from: number; readonly records: readonly Json[] }
+  return records.length > 0 && from === 0 ? undefined : records.length > 0
 }
 
 /** Draws a random send or poll. `next` is the next unused value to send. */

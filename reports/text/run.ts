@@ -103,9 +103,10 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     ...shortLines([...conditionRows(record), ...blindSpotRows(record)], 0, paint),
     ...settings,
     ...clients,
-    ...((record.app && record.warnings) ?? idleCutWarnings(record.faults)).flatMap((text) =>
-      rows('warning', text, paint),
-    ),
+    ...(
+      (record.app && record.warnings) ??
+      idleCutWarnings(record.faults).concat(record.closing?.warning ?? [])
+    ).flatMap((text) => rows('warning', text, paint)),
     ...riskRows(record, diagnosis?.next, paint),
     ...pathLines(record, options, paint),
   ]

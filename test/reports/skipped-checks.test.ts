@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { compose } from '../../checkers/compose.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import { checkersOf } from '../../harness/execute/checkers-of-run.ts'
-import { warnOfSkippedChecks } from '../../harness/execute/write-reports.ts'
+import { warnOfPassedRun } from '../../harness/execute/write-reports.ts'
 import { insideFacts } from '../../harness/run/judge/inside.ts'
 import { collectEvidence } from '../../harness/run/store/evidence.ts'
 import { htmlReport } from '../../reports/html/page.ts'
@@ -48,7 +48,7 @@ describe('a check that should have judged the run', () => {
 
   it('gives a warning where no report is printed', async () => {
     const lines = []
-    warnOfSkippedChecks({ record: await recordWith({}, { logs: fail }) }, { onMessage: (line) => lines.push(line) })
+    warnOfPassedRun({ record: await recordWith({}, { logs: fail }) }, { onMessage: (line) => lines.push(line) })
     expect(lines).toEqual([expect.stringContaining('was not judged by broker-logs')])
   })
 

@@ -3,7 +3,8 @@ import type { Reasons } from './reason.ts'
 
 export const FINDINGS = {
   'not-recovered': {
-    meaning: 'After the last fault, the system did not come back, or no node served some kind of request.',
+    meaning:
+      'After the last fault, the system did not come back, no node served some kind of request, or a lease did not end.',
     remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
     isFinding: true,
   },

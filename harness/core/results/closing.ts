@@ -10,4 +10,6 @@ export type ClosingRecord = {
   readonly served?: Period
   /** The number of ops in history.jsonl and closing.jsonl. */
   readonly ops: number
+  /** A sentence that says so if answers took far longer than at first. */
+  readonly warning?: string
 }

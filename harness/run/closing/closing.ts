@@ -1,11 +1,11 @@
 /**
  * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
- * before the first fault. Then the replicas must catch up, and then the final reads must reach every key through every serving node.
+ * before the first fault. Then it must make the workload's progress, the replicas must catch up, and the final reads must reach every key through every serving node.
  */
 import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
-import { type ClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
+import { type ClientOp, isClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
 import { TAKES } from '../../core/outages/requests.ts'
 import { isProbe } from '../../core/probes.ts'
 import { CLOSING_CHECKER, type ClosingRecord } from '../../core/results/closing.ts'
@@ -17,7 +17,11 @@ import { timeLimit } from '../../generator/time-limit.ts'
 import type { ObserverOfClients } from '../../observers/run-observer.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import type { Subject } from '../subject.ts'
+import { DeliveryWatch } from './delivery-watch.ts'
 import { Epilogue, type LeaderAccess } from './epilogue.ts'
+import { ExpiryWatch } from './expiry-watch.ts'
+import { LatencyWatch } from './latency-watch.ts'
+import type { ProgressOutcome, ProgressWatch, RunPart } from './progress-watch.ts'
 import { ReadWatch } from './read-watch.ts'
 import { ANY_NODE, RecoveryWatch } from './recovery-watch.ts'
 import type { ResumedLoad } from './resumed-load.ts'
@@ -40,6 +44,7 @@ export type ClosingParts = {
   readonly isCutShort: () => boolean
   readonly isMember: (node: string) => boolean
   readonly leaders?: LeaderAccess | undefined
+  readonly hasMovedClocks: () => boolean
 }
 
 export class ClosingPhase {
@@ -50,7 +55,11 @@ export class ClosingPhase {
   readonly #parts: ClosingParts
   readonly #recovery: RecoveryWatch
   readonly #reads: ReadWatch
-  #stage: 'main' | 'waiting' | 'serving' | 'catching up' | 'reading' | 'epilogue' = 'main'
+  readonly #latencies: LatencyWatch
+  readonly #progress: ProgressWatch | undefined
+  /** The node that each worker calls. */
+  readonly #called: readonly string[]
+  #stage: 'main' | 'waiting' | 'serving' | 'progressing' | 'catching up' | 'reading' | 'epilogue' = 'main'
   /** True once a request has succeeded since the final reads began. */
   #wasAnswered = false
   #ops = 0
@@ -65,6 +74,11 @@ export class ClosingPhase {
     this.#subject = subject
     this.#parts = parts
     this.#recovery = new RecoveryWatch(workload, parts.isMember)
+    this.#latencies = new LatencyWatch(workload.schema)
+    const progress = workload.closing?.progress?.(scenario.settings)
+    this.#progress = progress && ('grants' in progress ? new ExpiryWatch(progress) : new DeliveryWatch(progress))
+    const nodeOf = (worker: number) => (system?.followsLeader ? ANY_NODE : (nodes[worker % nodes.length] as string))
+    this.#called = Array.from({ length: scenario.concurrency }, (_, worker) => nodeOf(worker))
     this.#reads = new ReadWatch(workload, system?.followsLeader ? [ANY_NODE] : nodes.slice(0, scenario.concurrency))
     const writeTo = workload.closing?.writeTo
     const differs = (read: ClientOp) => this.#reads.differs(read)
@@ -80,6 +94,7 @@ export class ClosingPhase {
     if (isFaultOp(op)) this.#recovery.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
     else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
+    else if (isClientOp(op) && !isProbe(op.process)) this.#latencies.note(op, this.#partAt(op.time))
   }
 
   /** The conductor calls this before it asks for the next operation, so that a round is judged with its last answer. */
@@ -87,6 +102,7 @@ export class ClosingPhase {
     if (isProbe(op.process)) return
     this.epilogue?.onCompletion(op)
     this.#wasAnswered ||= op.type === 'ok'
+    this.#progress?.note(op, this.#partAt(op.time))
     if (this.#stage === 'main' || this.#recovery.round !== undefined) this.#recovery.note(op)
     else if (this.#stage === 'reading') this.#reads.note(op, worker)
   }
@@ -94,6 +110,7 @@ export class ClosingPhase {
   /** Says what the phase waits for, for the status line. */
   get awaited(): string | undefined {
     if (this.#stage === 'epilogue') return this.epilogue?.awaited
+    if (this.#stage === 'progressing') return `${this.#progress?.awaited} (up to ${this.patienceNs / 1e9} s)`
     if (this.#stage === 'catching up') return 'the replicas to catch up'
     return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.patienceNs / 1e9} s)` : undefined
   }
@@ -116,11 +133,13 @@ export class ClosingPhase {
     const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
     yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
-    this.#failure = this.#recovery.failure(endNs)
+    const failure = this.#recovery.failure(endNs)
+    const { doubt, notChecked = [] } = yield* this.#awaitProgress(load, patienceNs, failure)
+    this.#failure = doubt ?? failure
     // A degraded system still serves, and a suite may accept it, so it must pass the later steps too.
     if (this.#failure?.code !== 'not-recovered') {
-      this.#served = { fromNs: beganNs, toNs: endNs }
-      this.#notChecked = this.#recovery.notChecked
+      this.#served = { fromNs: beganNs, toNs: yield sequence() }
+      this.#notChecked = this.#recovery.notChecked.concat(notChecked)
     }
     this.#stage = 'catching up'
     if (this.#served) yield single({ worker: 'nemesis', f: 'catch-up', value: null })
@@ -146,11 +165,33 @@ export class ClosingPhase {
     const doubts = [failure, this.#reads.doubt, this.epilogue?.doubt, this.#recovery.untested].filter(
       (doubt) => doubt !== undefined,
     )
+    const { warning } = this.#latencies
     return {
-      record: { patienceMs: this.patienceNs / 1e6, ops: this.#ops, ...(this.#served && { served: this.#served }) },
+      record: {
+        patienceMs: this.patienceNs / 1e6,
+        ops: this.#ops,
+        ...(this.#served && { served: this.#served }),
+        ...(warning && { warning }),
+      },
       results: doubts.length === 0 ? [] : [undecided(CLOSING_CHECKER, ...doubts)],
       notChecked: [...this.#notChecked, ...(this.epilogue?.notChecked ?? [])],
     }
+  }
+
+  #partAt(timeNs: number): RunPart {
+    if (this.#stage === 'main') return this.#recovery.isAtFirst(timeNs) ? 'beginning' : 'main'
+    return this.#stage === 'serving' || this.#stage === 'progressing' ? 'closing' : 'between'
+  }
+
+  /** A system that has already been found dead is not asked any further. */
+  *#awaitProgress(load: ResumedLoad, patienceNs: number, failure: Doubt | undefined): Stages<ProgressOutcome> {
+    if (this.#progress === undefined || patienceNs === 0 || failure?.code === 'not-recovered') return {}
+    const { isMember, hasMovedClocks } = this.#parts
+    const workers = Map.groupBy(this.#called.keys(), (worker) => this.#called[worker] as string)
+    for (const node of workers.keys()) if (node !== ANY_NODE && !isMember(node)) workers.delete(node)
+    this.#stage = 'progressing'
+    const isDegraded = failure !== undefined
+    return yield* this.#progress.wait({ load, patienceNs, workers, isDegraded, hasMovedClocks: hasMovedClocks() })
   }
 
   /** Unlike a shipped workload, a user's may overwrite a lost write. So if its first final reads came too early, they are repeated. */
@@ -175,7 +216,7 @@ export class ClosingPhase {
       const leastNs = Math.min(ROUNDS_NS[round] ?? LAST_ROUNDS_NS, fromNs < untilNs ? untilNs - fromNs : Infinity)
       const continues = (spentNs: number) =>
         spentNs < leastNs || (spentNs < RARE_NS && !recovery.hasTried(spentNs < sampleNs ? SAMPLE.requests : 1))
-      recovery.round = round
+      recovery.beginRound(round)
       toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
       recovery.round = undefined
       if (recovery.isBack(round >= ROUNDS_NS.length)) return toNs

@@ -37,6 +37,15 @@ export class RecoveryWatch {
     this.#beginningEndsNs = Math.min(this.#beginningEndsNs, timeNs)
   }
 
+  beginRound(round: number): void {
+    this.round = round
+    for (const kind of this.#all) kind.beginRound()
+  }
+
+  isAtFirst(timeNs: number): boolean {
+    return timeNs < this.#beginningEndsNs
+  }
+
   /** The caller passes each completion of the main phase and of the rounds. */
   note(op: ClientOp): void {
     const { f, time, error, node = ANY_NODE } = op
@@ -51,7 +60,7 @@ export class RecoveryWatch {
     kind.note(node, outcome, time, error)
     if (this.round !== undefined) kind.noteInRound(this.round, node, outcome, error)
     else if (outcome !== 'failed') kind.wasTested = true
-    if (this.round === undefined && time < this.#beginningEndsNs) this.#noteAtFirst(kind, node, outcome, time)
+    if (this.round === undefined && this.isAtFirst(time)) this.#noteAtFirst(kind, node, outcome, time)
   }
 
   /** Returns true if this round has tried each kind of request on enough nodes, and at least this often. */

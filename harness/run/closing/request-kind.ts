@@ -13,7 +13,7 @@ const STRAY_FAILURES = { ofAll: 0.02, ofNode: 0.1 }
 /** A difference of fewer standard deviations may be chance. */
 const DEVIATIONS = 2.5
 /** This many requests in vain show that a node refuses, and has not merely had bad luck. */
-const IN_VAIN = 20
+export const IN_VAIN = 20
 /** Successes that chance explains more often than this show nothing. */
 const CHANCE = 0.02
 /** A round with fewer `requests` of a kind can pass by luck, so the kind must then have succeeded `inRow` times since its last failure. */
@@ -64,6 +64,12 @@ export class RequestKind {
     const tally = this.first.get(node) ?? sum([])
     tally[outcome] += 1
     this.first.set(node, tally)
+  }
+
+  /** A rare kind may not be tried again for long. The round in which the system came back must then not count against it for ever. */
+  beginRound(): void {
+    if (this.#servedInRow < FEW.inRow) return
+    for (const standing of this.#now.values()) if (standing.served > 0) standing.failed = 0
   }
 
   noteInRound(round: number, node: string, outcome: Outcome, error: OpError | undefined): void {

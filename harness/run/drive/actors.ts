@@ -1,6 +1,7 @@
 /** Creates the active parts of a run: the operation scheduler, the nemesis, the runner of fault plans, and the observers of ops. */
 
 import { familyOn } from '../../../nemesis/families/real-files.ts'
+import { movesClocks } from '../../../nemesis/own-families.ts'
 import type { Host } from '../../conductor/ask.ts'
 import { Conductor } from '../../conductor/conductor.ts'
 import { Nemesis } from '../../conductor/nemesis-script.ts'
@@ -109,6 +110,7 @@ export function createActors(
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
     isMember: (node) => conditions.members.includes(node),
+    hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),
   })
   const program = runProgram(parts, schedule, called, { ...live, closing, isSimulated: runtime.kind === 'sim' })
   const { conditions, prober } = outageActors(parts, nodes, called)

@@ -10,7 +10,7 @@ import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
 import { type Request, source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
-import { type Ends, endsOf, polledIn, type RecordPlace } from './answers.ts'
+import { type Ends, endsOf, polledIn, pollingProgress, type RecordPlace } from './answers.ts'
 import { FENCE, finalReading } from './final-reading.ts'
 import { ending } from './log-transactions.ts'
 import { LOG_STEPS_SCHEMA } from './schema.ts'
@@ -72,7 +72,7 @@ export const exactlyOnce: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading([...INPUTS, OUTPUT], context),
-  closing: {},
+  closing: { progress: () => pollingProgress(true) },
   checkers: ['log', 'stats'],
 }
 

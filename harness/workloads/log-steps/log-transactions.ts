@@ -9,6 +9,7 @@ import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
 import { type Request, source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
+import { pollingProgress } from './answers.ts'
 import { finalReading } from './final-reading.ts'
 import { LOG_STEPS_SCHEMA } from './schema.ts'
 
@@ -49,7 +50,7 @@ export const logTransactions: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading(LOGS, context),
-  closing: {},
+  closing: { progress: ({ consumers }) => pollingProgress(consumers === 'subscribe') },
   checkers: ['log', 'stats'],
 }
 

@@ -39,7 +39,13 @@ export const atLeastOnceQueue: Workload = {
   },
   // A dequeue of unknown outcome could excuse a lost message, so probes only enqueue.
   probes: (value) => [{ f: 'enqueue', value, key }],
-  closing: {},
+  closing: {
+    progress: () => ({
+      receives: { dequeue: (message) => message !== null },
+      sends: { enqueue: () => true },
+      alone: { f: 'dequeue', value: null, key },
+    }),
+  },
   checkers: ['total-queue', 'stats'],
 }
 

@@ -19,9 +19,10 @@ import { PUBSUB_SCHEMA } from './schema.ts'
 
 type Subscription = { readonly queue: string; readonly exchange: 'fanout' | 'topic'; readonly pattern: string }
 
+const EVERYTHING = 'everything'
 /** The broker's queues that are bound to an exchange before any event is published. */
 const FIRST: readonly Subscription[] = [
-  { queue: 'everything', exchange: 'fanout', pattern: '' },
+  { queue: EVERYTHING, exchange: 'fanout', pattern: '' },
   { queue: 'orders', exchange: 'topic', pattern: 'order.*.*' },
 ]
 /**
@@ -71,7 +72,13 @@ export const pubsub: Workload = {
     { f: 'emit', value: { event, exchange: 'topic', route: 'order.eu.created' } },
     ...queues(SUBSCRIPTIONS).map((key) => ({ f: 'consume', value: TAKE_ONE, key })),
   ],
-  closing: { isServed: { consume: hasDeliveries } },
+  closing: {
+    progress: () => ({
+      receives: { consume: hasDeliveries },
+      sends: { emit: (value) => (value as Pick<Subscription, 'exchange'>).exchange === 'fanout' },
+      alone: { f: 'consume', value: TAKE_ONE, key: EVERYTHING },
+    }),
+  },
   checkers: ['pubsub', 'stats'],
 }
 

@@ -56,7 +56,13 @@ export const queue: Workload = {
     { f: 'publish', value: number, key: QUEUE },
     { f: 'consume', value: TAKE_ONE, key: QUEUE },
   ],
-  closing: { isServed: { consume: hasDeliveries } },
+  closing: {
+    progress: () => ({
+      receives: { consume: hasDeliveries },
+      sends: { publish: () => true },
+      alone: { f: 'consume', value: TAKE_ONE, key: QUEUE },
+    }),
+  },
   checkers: ['total-queue', 'queue-order', 'stats'],
 }
 

@@ -1,6 +1,7 @@
 /**
  * All nodes share this store, so it is correct until its behaviour says otherwise. A behaviour begins when a node restarts, or at its
  * `fromMs`. From then on, `refuses(call)` may turn a request down, and `dataFor(call)` may let it run on other data than the store's.
+ * `answer(call)` may return `{ value }` in place of the model's answer, and `delayMs(call)`, which is also asked earlier, may make it slow.
  */
 import { Data, REFUSED } from './data.ts'
 import { revisionOf } from './models.ts'
@@ -39,8 +40,9 @@ export class SickStore {
     if (value === 'beginning' || value === 'after-crash') client.positions[key] = 0
     const isWrite = f === 'transaction' || f === 'txn' ? value.some(([step]) => WRITES.has(step)) : WRITES.has(f)
     const call = { f, key, value, node, client, isWrite, created: revisionOf(this.data) }
+    const usualMs = f === 'watch-stream' && value.until === undefined ? Math.min(value.ms, STREAM_MS_MAX) : 1
     return {
-      delayMs: f === 'watch-stream' && value.until === undefined ? Math.min(value.ms, STREAM_MS_MAX) : 1,
+      delayMs: this.#behaviour.delayMs?.({ ...call, onset: this.#onset }) || usualMs,
       complete: (nowMs) => this.#complete({ ...call, nowMs, number: ++this.#calls, data: this.data }),
     }
   }
@@ -53,8 +55,10 @@ export class SickStore {
     if (call.nowMs >= this.#behaviour.fromMs) this.#begin(call.nowMs)
     const ask = (hook) => this.#onset && hook?.({ ...call, onset: this.#onset })
     const [isRefused, otherData] = [ask(this.#behaviour.refuses), ask(this.#behaviour.dataFor)]
-    if (isRefused || otherData) this.fired += 1
-    const value = isRefused ? REFUSED : this.#model[call.f]({ ...call, data: otherData || this.data })
+    const answer = ask(this.#behaviour.answer)
+    if (isRefused || otherData || answer) this.fired += 1
+    const run = answer ? () => answer.value : this.#model[call.f]
+    const value = isRefused ? REFUSED : run({ ...call, data: otherData || this.data })
     if (value !== REFUSED) return { type: 'ok', value }
     const error = isRefused
       ? { code: 'REFUSED', message: 'the store refuses' }

@@ -31,3 +31,15 @@ it('lets a rare kind that has failed pass only after several successes in a row'
   })
   expect(hasRisen).toEqual([true, true, true, true, true, false])
 })
+
+it('forgets the failures of the round in which a rare kind came back', () => {
+  const kind = new RequestKind('grant', 'write')
+  for (let i = 0; i < 5; i++) kind.noteAtFirst('n1', 'served')
+  for (const outcome of [...Array(11).fill('failed'), ...Array(5).fill('served')]) {
+    kind.note('n1', outcome, 0)
+    kind.noteInRound(0, 'n1', outcome)
+  }
+  expect(kind.rise).toMatchObject({ isCertain: true })
+  kind.beginRound()
+  expect(kind.rise).toBeUndefined()
+})

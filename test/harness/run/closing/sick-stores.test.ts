@@ -5,6 +5,7 @@ import { WORKLOADS } from '../../../../harness/workloads/index.ts'
 import { downFor, isAmong, readOnly } from '../../../support/sick-store/behaviours.ts'
 import { MODELS } from '../../../support/sick-store/models.ts'
 import { inSimulator, onServers } from '../../../support/sick-store/runs.ts'
+import { STOPPAGES } from '../../../support/sick-store/stoppages.ts'
 
 const NAMES = WORKLOADS.map(({ name }) => name)
 /** These need a consumer group or a user's producer, which no simulated system has. */
@@ -17,11 +18,21 @@ it('every workload has a correct model in test/support/sick-store/models.ts', ()
   expect(Object.keys(MODELS).sort()).toEqual(NAMES.toSorted())
 })
 
+it('every workload has a stoppage in test/support/sick-store/stoppages.ts', () => {
+  expect(Object.keys(STOPPAGES).sort()).toEqual(NAMES.toSorted())
+})
+
 describe.each(NAMES)('the workload %s', (name) => {
   const run = NOT_SIMULATED.includes(name) ? onServers : inSimulator
 
   it('does not pass if the servers stay read-only', async () => {
     expect(await onServers(name, readOnly, { recoveryTime: '1s' })).toMatchObject(NOT_RECOVERED)
+  })
+
+  it.each(STOPPAGES[name])('does not pass if $what', async ({ behaviour, gives, options }) => {
+    const { verdict, codes, anomalies, hasFired } = await onServers(name, behaviour, options)
+    expect([verdict === 'valid', hasFired]).toEqual([false, true])
+    expect([...codes, ...anomalies]).toContain(gives)
   })
 
   it('passes if the servers recover only after the last heal', async () => {
