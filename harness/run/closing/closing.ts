@@ -1,6 +1,7 @@
 /**
  * The closing phase asks whether the system still works. After the last heal the workload resumes, in rounds, until it is served as it was
- * before the first fault. Then it must make the workload's progress, the replicas must catch up, and the final reads must reach every key through every serving node.
+ * before the first fault. Then the system must make progress by itself, and the replicas must catch up. At last the final reads
+ * must reach every key through every serving node.
  */
 import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
