@@ -112,7 +112,8 @@ export class RecoveryWatch {
   }
 
   get notChecked(): readonly string[] {
-    const open = this.#demanded.filter((kind) => kind.rise !== undefined || this.#lacksNodes(kind))
+    const unproved = this.#demanded.filter((kind) => !this.#isRefused(kind) && !kind.rise?.isCertain)
+    const open = unproved.filter((kind) => kind.rise !== undefined || this.#lacksNodes(kind))
     return [...new Set(open.map(({ f }) => `Too few requests tried '${f}' to show that it works as well as at first.`))]
   }
 

@@ -58,6 +58,14 @@ describe.each([
     expect(outcome).toMatchObject(unknown('degraded', /'append' requests still failed .* with 0 of \d+ at first$/))
   })
 
+  it('continues with the later steps if the system is only degraded', async () => {
+    const { codes, record } = await run('list', { refuses: ({ isWrite, node }) => isWrite && node === 'n2' })
+    expect([codes, record.notChecked.filter((note) => /Too few|positions/.test(note))]).toEqual([
+      ['degraded'],
+      [expect.stringContaining("the replicas' positions")],
+    ])
+  })
+
   it('reports a kind that nobody serves before one that fewer nodes serve', async () => {
     for (const stopped of ['write', 'cas']) {
       const refuses = ({ f, node, isWrite }) => f === stopped || (isWrite && node === 'n2')
