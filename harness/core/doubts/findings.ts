@@ -11,7 +11,7 @@ export const FINDINGS = {
   degraded: {
     meaning: 'The system served at the end, but through fewer nodes or with more failures than at first.',
     remedy:
-      "Look for the cause in the servers' logs. If the system limits its rate, give a lower --rate. If it behaves so by design, list `degraded` under `known` in a suite.",
+      "Look for the cause in the servers' logs. If the system limits its rate, give a lower --rate. A suite's `known` can accept this finding alone.",
     isFinding: true,
   },
   'client-not-recovered': {

@@ -76,8 +76,10 @@ describe.each([
   it('does not take a pause at the end of the patience for a stoppage', async () => {
     const pauses = (nowMs) => nowMs > END_MS && (nowMs - END_MS) % 2_000 > 200
     const refuses = ({ isWrite, node, nowMs }) => isWrite && (node === 'n2' || pauses(nowMs))
+    // Old keys get only a few tries in so short a time, so this workload writes none again.
+    const changes = { closing: {} }
     for (const recoveryTime of ['3s', '3500ms', '5s', '5500ms'])
-      expect((await run('set', { refuses }, { recoveryTime })).codes).toEqual(['degraded'])
+      expect((await run('set', { refuses }, { changes, recoveryTime })).codes).toEqual(['degraded'])
   })
 
   it('demands a write and a read if nothing preceded the first fault', async () => {
