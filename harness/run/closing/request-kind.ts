@@ -5,6 +5,7 @@ import type { Outage } from '../../core/outages/outage.ts'
 /** A request is `idle` if its answer proves nothing either way, as when a lock is already taken. */
 export type Outcome = 'served' | 'failed' | 'idle'
 type Tally = Record<Outcome, number>
+export type Successes = Readonly<Pick<Tally, 'served' | 'failed'>>
 /** A node's outcomes in the latest round in which it was asked. `inVain` counts its requests of all rounds since it last served one. */
 type Standing = Tally & { readonly round: number; inVain: number; hasServed?: true; error?: OpError | undefined }
 
@@ -15,9 +16,9 @@ const DEVIATIONS = 2.5
 /** This many requests in vain show that a node refuses, and has not merely had bad luck. */
 export const IN_VAIN = 20
 /** Successes that chance explains more often than this show nothing. */
-const CHANCE = 0.02
+export const CHANCE = 0.02
 /** A round with fewer `requests` of a kind can pass by luck, so the kind must then have succeeded `inRow` times since its last failure. */
-const FEW = { requests: 20, inRow: 5 }
+export const FEW = { requests: 20, inRow: 5 }
 
 export class RequestKind {
   readonly f: string
@@ -154,13 +155,10 @@ export class RequestKind {
     const sick = serving.filter((each) => first.failed === 0 && failedShare(each) > STRAY_FAILURES.ofNode)
     const isOfAll = this.isOnProbation || failedShare(sum(serving)) > STRAY_FAILURES.ofAll
     const now = this.isOnProbation ? this.#allRounds : sum(isOfAll ? serving : sick)
-    const [was, is] = [failedShare(first), failedShare(now)]
-    // Conflicts grow with latency, so where some requests always failed, each may meet twice as many, and a tenth more may fail.
-    if (is <= (was === 0 ? 0 : 1 - 0.9 * (1 - was) ** 2)) return undefined
-    const standsOut = is - was > DEVIATIONS * Math.sqrt((is * (1 - is)) / (first.served + first.failed))
     const servedBefore =
       this.#servedBefore.get(this.lastErrorOn(this.isOnProbation ? [...this.#now.keys()] : this.serving)?.code) ?? 0
-    return { first, now, isOfAll, isCertain: standsOut || (1 - is) ** servedBefore < CHANCE }
+    const rise = riseOfFailures(first, now, servedBefore, 0)
+    return rise && { first, now, isOfAll, ...rise }
   }
 
   #nodes(isMeant: (standing: Standing) => boolean): readonly string[] {
@@ -168,11 +166,26 @@ export class RequestKind {
   }
 }
 
+/** Compares the shares of failures. `servedBefore` requests had succeeded before such a failure first came, and `stray` may always fail. */
+export function riseOfFailures(
+  first: Successes,
+  now: Successes,
+  servedBefore: number,
+  stray: number = STRAY_FAILURES.ofAll,
+): { readonly isCertain: boolean } | undefined {
+  const was = failedShare(first)
+  const is = failedShare(now)
+  // Conflicts grow with latency, so where some requests always failed, each may meet twice as many, and a tenth more may fail.
+  if (is <= (was === 0 ? stray : 1 - 0.9 * (1 - was) ** 2)) return undefined
+  const standsOut = is - was > DEVIATIONS * Math.sqrt((is * (1 - is)) / (first.served + first.failed))
+  return { isCertain: standsOut || (1 - is) ** servedBefore < CHANCE }
+}
+
 function sum(tallies: readonly Tally[]): Tally {
   const total = (outcome: Outcome) => tallies.reduce((count, tally) => count + tally[outcome], 0)
   return { served: total('served'), failed: total('failed'), idle: total('idle') }
 }
 
-function failedShare({ served, failed }: Tally): number {
+function failedShare({ served, failed }: Successes): number {
   return failed / Math.max(1, served + failed)
 }
