@@ -2,7 +2,7 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, LATE } from '../../harness/core/own-code.ts'
+import { ASK_BROKER, type BrokerAnswer, COUNT_LEFT, type DeliveryRules, LATE, type LeftCount } from '../../harness/core/own-code.ts'
 
 export function recheckDelivery(history: History): readonly RecheckFinding[] {
   const ops = Array.from({ length: history.length }, (_, index) => history.op(index))
@@ -32,6 +32,7 @@ export function recheckDelivery(history: History): readonly RecheckFinding[] {
       if (!answer || !isLegible || !list || !contents || list.index < contents.index) return false
       const early = new Set(acknowledged.filter(({ index }) => index < contents.index).map(idOf))
       for (const send of sends) if (send.index > contents.index) early.delete(idOf(send))
+      if (mayBeDrained(byKey.get(key) ?? [], acknowledged, [...stored, ...(places[0]?.inputs ?? [])])) return false
       return !new Set(stored).isDisjointFrom(new Set(arrived)) && contradicts(answer, stored, early)
     }
     const hasResults =
@@ -75,6 +76,14 @@ function contradicts(
   if (!hasSurplus()) return false
   add(passed ?? [], -1)
   return hasSurplus() || !new Set([...(places[0]?.inputs ?? []), ...(passed ?? [])]).isSubsetOf(new Set(list))
+}
+
+/** Returns true if the broker may have held all these ids when ordeal counted its messages. */
+function mayBeDrained(ops: readonly ClientOp[], acknowledged: readonly ClientOp[], ids: readonly string[]): boolean {
+  const [asked, answer] = ops.filter(({ f }) => f === COUNT_LEFT)
+  if (asked === undefined) return false
+  const early = new Set(acknowledged.filter(({ index }) => index < asked.index).map(idOf))
+  return answer?.type !== 'ok' || early.intersection(new Set(ids)).size <= (answer.value as LeftCount).left
 }
 
 /** Walks through the sends. No id may arrive before one that the test had sent for the last time before it began. */

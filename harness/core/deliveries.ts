@@ -1,7 +1,7 @@
 /** Collects what a history has about each recorder, and decides what became of each of its messages. */
 import type { History } from './history/history.ts'
 import type { ClientOp } from './history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, type DeliveryRules, type FinalReadOf, LATE } from './own-code.ts'
+import { ASK_BROKER, type BrokerAnswer, COUNT_LEFT, type DeliveryRules, type FinalReadOf, LATE, type LeftCount } from './own-code.ts'
 import { factsOf } from './service.ts'
 
 /** A message as one operation has it. `invocation` is the index of that operation. */
@@ -23,6 +23,7 @@ export type Topic = {
   /** Only the last read of each kind counts, because messages may still have been on their way during an earlier one. */
   read?: Answered<readonly string[]>
   broker?: Answered<BrokerAnswer>
+  count?: Answered<LeftCount>
   /** The index of the last operation that showed progress of the consumer. */
   moved: number
 }
@@ -60,6 +61,7 @@ export function topicsOf(history: History): readonly Topic[] {
     if (f === 'receive' && isOk) topic.received.push({ id: value as string, invocation })
     if (f === 'read-all') topic.read = answered()
     if (f === ASK_BROKER) topic.broker = answered()
+    if (f === COUNT_LEFT) topic.count = answered()
     if (f !== 'produce') continue
     const [id = '', group, mark] = [value as string | string[]].flat()
     if (mark !== LATE) topic.sent.set(id, { group, first: invocation, ...topic.sent.get(id), last: invocation })

@@ -23,7 +23,8 @@ export function finalReadOf(topic: Topic): FinalReadOf | undefined {
  * The list is the broker's if it has what ordeal found there, which is either what is left for the consumer, or the whole
  * topic. It has results if it can be neither. A mere part of what is left could be both.
  */
-function byBrokersFacts({ read, broker, sent, acknowledged }: Topic): FinalReadOf | undefined {
+function byBrokersFacts(topic: Topic): FinalReadOf | undefined {
+  const { read, broker, sent, acknowledged } = topic
   if (read?.value === undefined || broker?.value === undefined || read.invocation < broker.invocation) return undefined
   const { unsettled, places, groups, passed } = broker.value
   const hasUnreadable =
@@ -40,8 +41,28 @@ function byBrokersFacts({ read, broker, sent, acknowledged }: Topic): FinalReadO
   const left = places.flatMap(({ inputs }) => inputs)
   const consumed = passed ?? []
   if (isPartOf(listed, [...left, ...consumed]) && listsAll(waiting) && listsAll(consumed)) return 'broker'
-  if (!isPartOf(listed, left)) return 'results'
+  if (!isPartOf(listed, left)) return unlessDrained(topic, ids, waiting)
   return listsAll(waiting) ? 'broker' : undefined
+}
+
+/**
+ * A read that takes messages out of the broker, and remembers them, also lists what the broker no longer has. But all of those, and
+ * all that still wait, must have been there before the first read. Histories without that count keep their verdicts.
+ */
+function unlessDrained(
+  { count, acknowledged, received }: Topic,
+  listed: ReadonlySet<string>,
+  waiting: readonly string[],
+): FinalReadOf | undefined {
+  if (count === undefined) return 'results'
+  if (count.value === undefined) return undefined
+  const { left, consumers } = count.value
+  const wasStored = (id: string) => (acknowledged.get(id)?.completion ?? Infinity) < count.invocation
+  const needed = [...listed.union(new Set(waiting))].filter(wasStored).length
+  if (needed > left) return 'results'
+  // If no consumer was at work, only the read can have emptied the queue.
+  const wasAlone = consumers === 0 && received.every(({ invocation }) => invocation < count.invocation)
+  return wasAlone && waiting.length === 0 && needed === left && left > 0 ? 'broker' : undefined
 }
 
 /** Each copy of an id counts. */

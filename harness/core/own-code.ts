@@ -8,6 +8,7 @@
  * | receive     | topic or queue | null                     | the id that the user's consumer got  |
  * | read-all    | topic or queue | null                     | all ids that a final read has found  |
  * | ask-broker  | topic or queue | null                     | a `BrokerAnswer`                     |
+ * | count-left  | topic or queue | null                     | a `LeftCount`, before any `read-all` |
  * | leads       | lock           | null                     | the `Claim` of the holder in `node`  |
  * | read, write | register       | as in `plain-register`, but the values are text                 |
  */
@@ -23,6 +24,7 @@ export function isOwnCode({ workload }: { readonly workload: string }): boolean 
 /** A `produce` with this third item is no send of the test. Its library has retried after an error, and now acknowledges. */
 export const LATE = 'late'
 export const ASK_BROKER = 'ask-broker'
+export const COUNT_LEFT = 'count-left'
 
 export const FINAL_READS_OF = ['results', 'broker'] as const
 
@@ -42,6 +44,11 @@ export const rulesSchema = v.object({
 })
 
 export type DeliveryRules = v.InferOutput<typeof rulesSchema>
+
+/** How many messages the user's final read could have taken out of the broker, and how many consumers could have too. */
+export const leftCountSchema = v.object({ left: v.number(), consumers: v.number() })
+
+export type LeftCount = v.InferOutput<typeof leftCountSchema>
 
 export const brokerAnswerSchema = v.object({
   ...leftoversOf(v.string()).entries,

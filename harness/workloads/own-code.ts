@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Workload } from '../contracts/workload.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
-import { ASK_BROKER, brokerAnswerSchema, rulesSchema as rules } from '../core/own-code.ts'
+import { ASK_BROKER, brokerAnswerSchema, COUNT_LEFT, leftCountSchema, rulesSchema as rules } from '../core/own-code.ts'
 import { sequence } from '../generator/sequence.ts'
 
 const text = v.string()
@@ -13,6 +13,7 @@ const MESSAGES: OpSchema = {
   produce: { invoke: message, ok: message, keyed: true, outsideModel: true },
   receive: { invoke: v.null(), ok: text, keyed: true, outsideModel: true },
   [ASK_BROKER]: { invoke: v.null(), ok: brokerAnswerSchema, keyed: true, outsideModel: true },
+  [COUNT_LEFT]: { invoke: v.null(), ok: leftCountSchema, keyed: true, outsideModel: true },
   'read-all': { invoke: v.null(), ok: v.array(text), keyed: true, outsideModel: true },
 }
 

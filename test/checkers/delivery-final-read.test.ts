@@ -22,7 +22,7 @@ const queue = (ids, more = {}) => ({
 const topic = (passed, ids = '') => queue(ids, { groups: ['g'], passed: [...passed] })
 
 /** Sends a, b and c, and returns the verdict with its anomalies and doubts, after the recheck has agreed. */
-function outcomeOf(list, broker, { received = 'abc', late = '', isListFirst = false, ...rules } = {}) {
+function outcomeOf(list, broker, { received = 'abc', late = '', isListFirst = false, count = undefined, ...rules } = {}) {
   const sends = (ids) => [...ids].flatMap((id) => call('produce', id))
   const reads = [broker ? call('ask-broker', null, broker) : [], sends(late), call('read-all', null, [...list])]
   const history = historyFrom(
@@ -31,6 +31,7 @@ function outcomeOf(list, broker, { received = 'abc', late = '', isListFirst = fa
       sends('abc'),
       [...received].flatMap((id) => call('receive', null, id)),
       FINAL,
+      count ? call('count-left', null, count) : [],
       ...(isListFirst ? reads.toReversed() : reads),
     ].flat(),
   )
@@ -44,6 +45,7 @@ const LOST = 'invalid lost-message'
 const REPEATED = 'invalid duplicate-message'
 const UNCLEAR = 'unknown final-read-unclear'
 const ONCE = { duplicates: false }
+const counted = (left, consumers = 0) => ({ count: { left, consumers } })
 
 describe('a final read of a stated kind', () => {
   it.for([
@@ -87,6 +89,13 @@ describe('a final read of no stated kind', () => {
     ['may be a topic whose ids were not found', 'abcc', queue('', { groups: ['g'] }), ONCE, UNCLEAR],
     ['has every id, so that its kind does not matter', 'abc', undefined, ONCE, 'valid'],
     ['is empty', '', queue(''), {}, 'valid'],
+    ['is all that a queue without a consumer had before', 'c', queue(''), counted(1), 'valid'],
+    ['is all that a group without members had left before', 'c', topic('abc'), counted(1), 'valid'],
+    ['is as long as a queue with a consumer was before', 'c', queue(''), counted(1, 1), UNCLEAR],
+    ['is shorter than the queue was before', 'c', queue(''), counted(2), UNCLEAR],
+    ['is a part of what the queue had before, and the rest waits', 'c', queue('b'), counted(2), UNCLEAR],
+    ['is longer than the queue was before', 'bc', queue(''), counted(1), LOST],
+    ['is as long as the queue was before, which has lost nothing since', 'c', queue('b'), counted(1), LOST],
     ['lacks an id that was not received, which is a loss for both kinds', 'b', undefined, { received: 'ab' }, LOST],
     ['was stored by 0.5.0, where it always was the broker', 'c', undefined, { hasOwnRead: undefined }, 'valid'],
   ])('is judged rightly if it %s', ([, list, broker, more, expected]) =>
@@ -110,8 +119,8 @@ describe('a final read of no stated kind', () => {
       ids.map(queue),
       fc.tuple(ids, ids).map(([passed, left]) => topic(passed, left)),
     )
-    const property = fc.property(ids, brokers, ids, fc.boolean(), (list, broker, received, duplicates) => {
-      const as = (finalReadOf) => outcomeOf(list, broker, { received, duplicates, finalReadOf })
+    const property = fc.property(ids, brokers, ids, fc.boolean(), fc.nat(3), (list, broker, received, duplicates, left) => {
+      const as = (finalReadOf) => outcomeOf(list, broker, { received, duplicates, finalReadOf, ...counted(left) })
       if (as(undefined).startsWith('invalid')) expect(as('results')).toMatch(/^invalid/)
       if (as('broker').startsWith('invalid')) expect(as(undefined)).toMatch(/^invalid/)
     })
