@@ -9,9 +9,10 @@ import { isSetTo, promisedFaults } from './all-families.ts'
 
 /** A run shorter than this gets no restart of the whole cluster by default, because it needs all its time for failovers. */
 const SHORTEST_WITH_RESTART_MS = 30_000
+const KILL_ALL = 'kill:all'
 
 type Run = Pick<Scenario, 'settings' | 'nodes' | 'timeMs' | 'election' | 'version' | 'workload'> & {
-  readonly roles: Roles | undefined
+  readonly roles?: Roles | undefined
 }
 type Running = { readonly attached: AttachedCluster; readonly keepsData?: true | undefined }
 
@@ -21,11 +22,24 @@ export function defaultFaults(system: System, run: Run, running: Running | undef
   if (isLocal(system)) return 'kill'
   if (running?.attached.servers !== undefined) return running.attached.kill === undefined ? 'none' : 'kill'
   if (testedCount(run) === 1) return 'kill,pause'
-  // `kill:all` is not added in the simulator, where it would change existing seeds, or to election tests, which store no data.
-  if (system.runtime === 'sim' || run.election !== undefined || run.timeMs < SHORTEST_WITH_RESTART_MS)
-    return DEFAULTS.nemesis
-  const keepsData = running === undefined ? declaresData(system, run) : running.keepsData === true
-  return keepsData && !disclaimsKills(system, run) ? `${DEFAULTS.nemesis},kill:all` : DEFAULTS.nemesis
+  // `kill:all` is not added in the simulator, where it would change existing seeds.
+  if (system.runtime === 'sim' || run.timeMs < SHORTEST_WITH_RESTART_MS) return DEFAULTS.nemesis
+  return survivesRestart(system, run, running) ? `${DEFAULTS.nemesis},${KILL_ALL}` : DEFAULTS.nemesis
+}
+
+/** Returns a note on the default fault that this run lacks only because it is short. */
+export function leftOutForTime(system: System, run: Run, running: Running | undefined): readonly string[] {
+  if (run.timeMs >= SHORTEST_WITH_RESTART_MS) return []
+  const ofLongerRun = defaultFaults(system, { ...run, timeMs: SHORTEST_WITH_RESTART_MS }, running)
+  if (ofLongerRun === defaultFaults(system, run, running)) return []
+  return [`${KILL_ALL}: it is a default fault only with a --time of at least ${SHORTEST_WITH_RESTART_MS / 1000}s`]
+}
+
+/** Returns true if the system should keep its data when all nodes are killed. Election tests store none. */
+export function survivesRestart(system: System, run: Run, running?: Running): boolean {
+  if (run.election !== undefined || disclaimsKills(system, run)) return false
+  if (running !== undefined) return running.keepsData === true
+  return system.runtime === 'sim' || declaresData(system, run)
 }
 
 /** Returns true if every node has a folder that outlives a kill. The nodes have no addresses yet, so they get placeholders. */

@@ -14,6 +14,7 @@ import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { attachedBy } from './attach-option.ts'
 import { onFittingVersion, type VersionChoice, versionsToTry } from './choose-version.ts'
 import { withClientAsProducer } from './client-options.ts'
+import { leftOutForTime } from './default-faults.ts'
 import { type LoadedFaults, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
@@ -30,7 +31,7 @@ export type PreparedRun = ResolvedScenario &
     readonly schedule?: Schedule
     /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
     readonly retriesMissed?: boolean
-    /** Sentences on the faults that `all` or the defaults would have had on another engine. */
+    /** Sentences on the faults that `all` or the defaults would have had on another engine, or in a longer run. */
     readonly leftOut?: readonly string[]
     /** For `all` and the defaults, prepares the same run again without the fault types that turned out not to work here. */
     readonly prepareWithout?: (refusals: Refusals) => PreparedRun
@@ -85,14 +86,21 @@ export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = fal
     return { ...parts, scenario: scenarioFromOptions(chosen, seed, faults.own, running, faults.plans, parts) }
   }
   const isAll = asksForAll(options.nemesis ?? '')
-  const prepareWith = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): PreparedRun => ({
-    ...prepareRun(resolved(chosen, seed, refusals), faults, plugins),
-    ...(isAll && { retriesMissed: true }),
-    ...(Object.keys(refusals ?? {}).length > 0 && { leftOut: refusedByEngine(resolved(chosen, seed), refusals) }),
-    ...((isAll || options.nemesis === undefined) && {
-      prepareWithout: (more: Refusals) => prepareWith(chosen, seed, { ...refusals, ...more }),
-    }),
-  })
+  const prepareWith = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): PreparedRun => {
+    const run = prepareRun(resolved(chosen, seed, refusals), faults, plugins)
+    const leftOut = [
+      ...(Object.keys(refusals ?? {}).length > 0 ? refusedByEngine(resolved(chosen, seed), refusals) : []),
+      ...(options.nemesis === undefined ? leftOutForTime(run.system, run.scenario, running) : []),
+    ]
+    return {
+      ...run,
+      ...(isAll && { retriesMissed: true }),
+      ...(leftOut.length > 0 && { leftOut }),
+      ...((isAll || options.nemesis === undefined) && {
+        prepareWithout: (more: Refusals) => prepareWith(chosen, seed, { ...refusals, ...more }),
+      }),
+    }
+  }
   const versions = versionsToTry(found.system, options, running)
   const prepare = (seed: number, refusals?: Refusals) =>
     onExpectedVersion(onFittingVersion(versions, (choice) => prepareWith({ ...options, ...choice }, seed, refusals)))

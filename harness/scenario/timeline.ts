@@ -42,7 +42,7 @@ export function timelineOf(run: PreparedRun): DryRun {
     scenario,
     timeline: timeline.sort((a, b) => a.atNs - b.atNs),
     isEndless,
-    leftOut,
+    leftOut: [...leftOut, ...(run.leftOut ?? [])],
     warnings: overdueWarnings(steps, true),
     ...riskWarnings(scenario, declaredBy(run, scenario), injected),
   }

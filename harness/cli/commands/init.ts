@@ -6,6 +6,8 @@ import { quoted } from '../../core/replay-command.ts'
 import { withPagePaths } from '../../execute/package-paths.ts'
 import { ordealCommand, pasteable } from '../../execute/pasteable.ts'
 import { isPluginPath } from '../../plugins/import-plugin.ts'
+import { survivesRestart } from '../../scenario/default-faults.ts'
+import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print, printMessage } from '../terminal/output.ts'
 import { ciFiles, GITLAB_JOBS, GITLAB_PIPELINE } from './init/ci-files.ts'
@@ -21,6 +23,8 @@ type Facts = {
   readonly hasLeader: boolean
   readonly isCluster: boolean
   readonly needsEngine: boolean
+  /** This is undefined for a user's own system. */
+  readonly keepsData: boolean | undefined
   readonly seconds: number
 }
 
@@ -36,7 +40,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
   if (test !== undefined) return initTest(test, manager)
   const subject = findSubject(chosen)
   const { system, compose, notes } = subject
-  const { hasLeader, isCluster, needsEngine, seconds } = factsOf(subject)
+  const { hasLeader, isCluster, needsEngine, keepsData, seconds } = factsOf(subject)
   const isNew = !existsSync(SUITE)
   const provider = ci ?? ciProviderOf(repository)
   const fill = (text: string): string =>
@@ -49,6 +53,7 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
       .replace('system: SYSTEM', (line) => (needsEngine ? line : `${SIMULATED}\n${line}`))
       .replace('SYSTEM', () => quoted(system))
       .replace('    - partition\n', (line) => (isCluster ? line : '    - pause\n'))
+      .replace(/ {4}# A node that forgets.*\n.*\n/, (lines) => restartCell(lines, keepsData))
   const files = {
     [SUITE]: templateAt('harness/templates/init.suite.yaml.txt', fill),
     'plan.yaml': templateAt('harness/templates/init.plan.yaml.txt', fill),
@@ -80,13 +85,20 @@ function factsOf({ system: name, compose }: FoundSystem): Facts {
       hasLeader: compose === undefined && 'leader' in system,
       isCluster: compose === undefined ? 'leader' in system : compose.servers > 1,
       needsEngine: system.runtime !== 'sim',
+      keepsData: survivesRestart(system, scenarioFromOptions({ system: name, nemesis: 'none' }, 0)),
       seconds,
     }
   }
-  if (existsSync(name)) return { hasLeader: false, isCluster: false, needsEngine: true, seconds: RUN_S }
+  if (existsSync(name)) return { hasLeader: false, isCluster: false, needsEngine: true, keepsData: undefined, seconds: RUN_S }
   throw new UsageError('BAD_OPTION', `--system: there is no file ${name}`, {
     hint: '`ordeal new system NAME` writes one to start from.',
   })
+}
+
+/** Only the user knows whether a system of their own keeps its data, so its cell is a comment. */
+function restartCell(lines: string, keepsData: boolean | undefined): string {
+  if (keepsData === undefined) return lines.replace('- kill', '# - kill')
+  return keepsData ? lines : ''
 }
 
 function adviseInclude(pipeline: string): void {

@@ -9,9 +9,15 @@ import type { CaughtUp } from './catch-up.ts'
 import type { Life } from './causes.ts'
 
 const UNWATCHED = 'Ordeal cannot see the processes of these servers, so it did not check whether one exited.'
+const IF_BY_DESIGN =
+  "Look for the cause in that server's log. If it exits on purpose after a pause or a partition, give its definition `exitsWhenCutOff: true`"
 
 /** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
-export type Exit = Life & WatchedEvent & { readonly cause: Excuse | 'kill' | undefined }
+export type Exit = Life & WatchedEvent & {
+    readonly cause: Excuse | 'kill' | undefined
+    /** The node was paused or cut off at its exit, or shortly before. */
+    readonly wasCutOff: boolean
+  }
 
 type Seen = {
   readonly exits: readonly Exit[]
@@ -51,7 +57,7 @@ function exitDoubt(exits: readonly Exit[], logs: string | undefined): Doubt {
   const ended =
     first.reportedNs < 0 ? `${how} before the history began` : ` at ${(first.exitNs / 1e9).toFixed(1)} s${how}`
   const sentence = `${first.node} exited${often}${ended}, and no fault explains that`
-  return { ...because('unexpected-exit', sentence), ...logOf(first, logs) }
+  return { ...because('unexpected-exit', sentence, first.wasCutOff ? IF_BY_DESIGN : undefined), ...logOf(first, logs) }
 }
 
 function restartDoubts(

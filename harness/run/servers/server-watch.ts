@@ -17,6 +17,8 @@ import { type Exit, type ServerFindings, serverFindings } from './server-finding
 
 type Server = {
   readonly causes: Causes
+  /** The causes if the system declared `exitsWhenCutOff`. They only choose the advice for an exit without a cause. */
+  readonly ifDeclared: Causes
   readonly lives: (Life & WatchedEvent & { readonly wasServing: boolean })[]
   startNs: number
   servedNs: number | undefined
@@ -41,7 +43,13 @@ export class ServerWatch {
     const rules = { isReal, exitsWhenCutOff: subject.system?.exitsWhenCutOff === true }
     const running = { startNs: -Infinity, servedNs: undefined, isReady: true }
     this.#subject = subject
-    this.#servers = new Map(nodes.map((node) => [node, { causes: new Causes(node, rules), lives: [], ...running }]))
+    const serverOf = (node: string): Server => ({
+      causes: new Causes(node, rules),
+      ifDeclared: new Causes(node, { isReal, exitsWhenCutOff: true }),
+      lives: [],
+      ...running,
+    })
+    this.#servers = new Map(nodes.map((node) => [node, serverOf(node)]))
   }
 
   begin(host: Host): void {
@@ -77,7 +85,8 @@ export class ServerWatch {
   /** The caller passes each action on the cluster, once it has returned. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
     this.restarts.note(step, beganNs)
-    for (const { causes } of this.#servers.values()) causes.note(step, { beganNs, doneNs })
+    for (const { causes, ifDeclared } of this.#servers.values())
+      for (const each of [causes, ifDeclared]) each.note(step, { beganNs, doneNs })
   }
 
   noteOp(op: Op): void {
@@ -109,7 +118,7 @@ export class ServerWatch {
     return serverFindings({ exits: this.end(), isWatching: this.#isWatching, caughtUp: this.#caughtUp, liveness }, logs)
   }
 
-  #explain({ causes, lives }: Server, index: number): readonly Exit[] {
+  #explain({ causes, ifDeclared, lives }: Server, index: number): readonly Exit[] {
     const role = this.#subject.scenario.roles?.[index]
     const always = role?.kind === 'bystander' || role?.needed === 'no' ? 'bystander' : undefined
     const ofApplication = isApplication(this.#subject, role) ? 'application' : undefined
@@ -120,7 +129,7 @@ export class ServerWatch {
       const fault = causes.take(life) ?? lasting
       if (fault !== 'kill') lasting = fault
       const byPolicy = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
-      return { ...life, cause: fault ?? byPolicy ?? always }
+      return { ...life, cause: fault ?? byPolicy ?? always, wasCutOff: ifDeclared.take(life) === 'partition' }
     })
   }
 }

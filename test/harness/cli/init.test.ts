@@ -86,7 +86,7 @@ describe('ordeal init', () => {
     await init(...options)
     const suite = yamlIn('suite.yaml')
     expect([suite.system, suite.compose, suite.version]).toEqual([system, compose, undefined])
-    expect(suite.matrix.nemesis).toEqual(['./plan.yaml', 'kill', family])
+    expect(suite.matrix.nemesis).toEqual(['./plan.yaml', 'kill', family, 'kill:all'])
   })
 
   it.each([
@@ -118,13 +118,21 @@ describe('ordeal init', () => {
   })
 
   it.each([
-    ['etcd', 'leader', 'partition', '20s'],
-    ['mariadb', 'one', 'pause', '20s'],
-    ['patroni', 'leader', 'partition', '40s'],
-  ])('chooses faults and a time that fit %s', async (system, target, family, time) => {
+    ['etcd', 'leader', ['partition', 'kill:all'], '20s'],
+    ['mariadb', 'one', ['pause', 'kill:all'], '20s'],
+    ['patroni', 'leader', ['partition'], '40s'],
+  ])('chooses faults and a time that fit %s', async (system, target, families, time) => {
     await init('--system', system)
-    expect(yamlIn('suite.yaml')).toMatchObject({ system, time, matrix: { nemesis: ['./plan.yaml', 'kill', family] } })
+    expect(yamlIn('suite.yaml')).toMatchObject({ system, time, matrix: { nemesis: ['./plan.yaml', 'kill', ...families] } })
     expect(yamlIn('plan.yaml').steps[0].kill).toBe(target)
+  })
+
+  it("suggests a limit on outages, and kill:all for the user's own system, in comments that work", async () => {
+    write('mine.ts')
+    await init('--system', './mine.ts')
+    expect(yamlIn('suite.yaml').matrix.nemesis).not.toContain('kill:all')
+    const suite = parse(readFileSync('suite.yaml', 'utf8').replace(/# (?=maxOutage|- kill)/g, ''))
+    expect([suite.maxOutage, suite.matrix.nemesis.at(-1)]).toEqual(['10s', 'kill:all'])
   })
 
   it.each([

@@ -123,6 +123,16 @@ describe('the cause of an exit', () => {
     expect(causes('pause LATER resume EXIT UP OK EXIT', options)).toBe('partition ?')
     expect([causes('pause resume LATER OK EXIT', options), causes('pauseOther EXIT', options)]).toEqual(['?', '?'])
   })
+
+  it.each([
+    ['pause resume EXIT', true],
+    ['cut EXIT', true],
+    ['cut join LATER OK EXIT', false],
+    ['pauseOther EXIT', false],
+  ])('is missing after "%s", and the advice names exitsWhenCutOff: %s', (story, isNamed) => {
+    const [{ reason }] = watchAfter(story).findings().results
+    expect(reason.includes('`exitsWhenCutOff: true`')).toBe(isNamed)
+  })
 })
 
 describe('a restart policy', () => {
