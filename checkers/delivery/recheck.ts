@@ -2,7 +2,14 @@
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, COUNT_LEFT, type DeliveryRules, LATE, type LeftCount } from '../../harness/core/own-code.ts'
+import {
+  ASK_BROKER,
+  type BrokerAnswer,
+  COUNT_LEFT,
+  type DeliveryRules,
+  LATE,
+  type LeftCount,
+} from '../../harness/core/own-code.ts'
 
 export function recheckDelivery(history: History): readonly RecheckFinding[] {
   const ops = Array.from({ length: history.length }, (_, index) => history.op(index))

@@ -4,20 +4,20 @@ import type { Message, ServiceBroker } from '../contracts/service-support.ts'
 import { messageOf } from '../core/errors.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { outputOf } from './commands.ts'
-import type { Inputs } from './feed.ts'
+import { Feed, type Inputs } from './feed.ts'
 import { idsIn } from './ids.ts'
 import { hasOneKey, messageFor, readTemplate, type Template } from './template.ts'
 
 type Options = Pick<Scenario, 'message' | 'encode' | 'decode' | 'results'>
 
 export class BrokerInputs implements Inputs {
+  readonly feed: Feed
   /** The body of the last result that names no input. */
   nameless: Buffer | undefined
   readonly #broker: ServiceBroker
   readonly #options: Options
   readonly #template: Template
   readonly #signal: AbortSignal
-  readonly #sent = new Set<number>()
   readonly #prepared = new Map<number, Message>()
   /** The ids of the encoded inputs by their bodies, since no search can find an id in those. A body that several inputs share has none. */
   readonly #encoded = new Map<string, number | undefined>()
@@ -29,7 +29,10 @@ export class BrokerInputs implements Inputs {
     this.#options = options
     this.#template = readTemplate(options.message)
     this.#signal = signal
+    this.feed = new Feed(this, signal)
   }
+
+  readonly #wasSent = (id: number): boolean => this.feed.ledger.inputs.has(id)
 
   readonly partitioning: NonNullable<Inputs['partitioning']> = async () => {
     const broker = this.#broker
@@ -54,7 +57,6 @@ export class BrokerInputs implements Inputs {
   async send(id: number, partition: number): Promise<Completion> {
     const message = this.#prepared.get(id) as Message
     this.#prepared.delete(id)
-    this.#sent.add(id)
     try {
       if (await this.#broker.send(message, partition)) return { type: 'ok', value: id }
       return { type: 'fail', value: id, error: { code: 'NOT_STORED', message: 'the broker did not take the input' } }
@@ -77,12 +79,12 @@ export class BrokerInputs implements Inputs {
   /** Returns the inputs that a message names, which may be an encoded input itself. */
   inputsIn(message: Message): readonly number[] {
     const id = this.#encoded.get(message.body.toString('latin1'))
-    return id === undefined ? idsIn(message, (each) => this.#sent.has(each)) : [id]
+    return id === undefined ? idsIn(message, this.#wasSent) : [id]
   }
 
   async #identify(result: Message): Promise<readonly number[]> {
     const body = await this.#decode(result.body)
-    const ids = idsIn({ ...result, body }, (id) => this.#sent.has(id))
+    const ids = idsIn({ ...result, body }, this.#wasSent)
     if (ids.length === 0) this.nameless = body
     this.#idsOfResults.set(result, ids)
     return ids

@@ -31,6 +31,7 @@ export type Inputs = {
 type Partitioning = { readonly partitions: readonly number[]; partitionOf?(id: number): number }
 
 export class Feed {
+  readonly inputs: Inputs
   readonly ledger: Ledger = new Ledger()
   /** The inputs per second. At 0, the feed rests. */
   rate = 0
@@ -46,7 +47,6 @@ export class Feed {
   /** The start of the last read that succeeded, and of the last one that reached the end. */
   readMs = 0
   completeMs = 0
-  readonly #inputs: Inputs
   readonly #signal: AbortSignal
   /** The partition of each input that is prepared, but not yet sent. */
   readonly #prepared = new Map<number, number>()
@@ -60,7 +60,7 @@ export class Feed {
   #keptUpMs = performance.now()
 
   constructor(inputs: Inputs, signal: AbortSignal) {
-    this.#inputs = inputs
+    this.inputs = inputs
     this.#signal = signal
   }
 
@@ -74,7 +74,7 @@ export class Feed {
     const wait = { withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
     const hasToSend = () => this.#due.length > 0 && !this.isTakenOver
     await until(wait, () => this.rate > 0)
-    this.#partitioning = (await this.#inputs.partitioning?.()) ?? this.#partitioning
+    this.#partitioning = (await this.inputs.partitioning?.()) ?? this.#partitioning
     for (;;) {
       // The rate's own pause is waited out exactly, since polling would round it up.
       if (this.rate > 0) await until({ ...wait, withinMs: this.#pauseLeftMs(1000 / this.rate) }, hasToSend)
@@ -100,7 +100,7 @@ export class Feed {
   async readResults(): Promise<void> {
     const beganMs = performance.now()
     try {
-      const { ids, isAtEnd } = await this.#inputs.results()
+      const { ids, isAtEnd } = await this.inputs.results()
       this.ledger.noteResults(ids)
       this.readMs = beganMs
       if (isAtEnd) this.completeMs = beganMs
@@ -125,7 +125,7 @@ export class Feed {
     const partition = this.#prepared.get(id) as number
     this.#prepared.delete(id)
     const input = this.ledger.noteSent(id, partition)
-    const completion = await this.#inputs.send(id, partition)
+    const completion = await this.inputs.send(id, partition)
     this.sendProblem = completion.type === 'ok' ? undefined : completion.error?.message
     if (completion.type === 'ok') this.ledger.noteAccepted(input)
     return completion
@@ -182,7 +182,7 @@ export class Feed {
     do this.#id += 1
     while (partitionOf(this.#id) !== partition)
     const id = this.#id
-    await this.#inputs.prepare?.(id)
+    await this.inputs.prepare?.(id)
     this.#prepared.set(id, partition)
     return id
   }

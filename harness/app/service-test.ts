@@ -6,7 +6,7 @@ import { APP, instancesOf } from '../core/service.ts'
 import type { App } from './app.ts'
 import { BrokerInputs } from './broker-inputs.ts'
 import { brokerPlaceholders } from './commands.ts'
-import { Feed } from './feed.ts'
+import type { Feed } from './feed.ts'
 import type { AppProgram } from './instance.ts'
 
 const READ_EVERY_MS = { ofBroker: 250, ofCommand: 500 }
@@ -37,7 +37,7 @@ export async function prepareTest(app: App, support: ServiceSupport, hosts: read
   }
   await app.add(program, APP, instancesOf(scenario).length)
   const inputs = new BrokerInputs(broker, scenario, signal)
-  const feed = new Feed(inputs, signal)
+  const { feed } = inputs
   feed.keepsSpare = true
   app.feeds.push(feed)
   const readEveryMs = scenario.results === undefined ? READ_EVERY_MS.ofBroker : READ_EVERY_MS.ofCommand

@@ -1,7 +1,15 @@
 /** Collects what a history has about each recorder, and decides what became of each of its messages. */
 import type { History } from './history/history.ts'
 import type { ClientOp } from './history/op.ts'
-import { ASK_BROKER, type BrokerAnswer, COUNT_LEFT, type DeliveryRules, type FinalReadOf, LATE, type LeftCount } from './own-code.ts'
+import {
+  ASK_BROKER,
+  type BrokerAnswer,
+  COUNT_LEFT,
+  type DeliveryRules,
+  type FinalReadOf,
+  LATE,
+  type LeftCount,
+} from './own-code.ts'
 import { factsOf } from './service.ts'
 
 /** A message as one operation has it. `invocation` is the index of that operation. */

@@ -22,7 +22,11 @@ const queue = (ids, more = {}) => ({
 const topic = (passed, ids = '') => queue(ids, { groups: ['g'], passed: [...passed] })
 
 /** Sends a, b and c, and returns the verdict with its anomalies and doubts, after the recheck has agreed. */
-function outcomeOf(list, broker, { received = 'abc', late = '', isListFirst = false, count = undefined, ...rules } = {}) {
+function outcomeOf(
+  list,
+  broker,
+  { received = 'abc', late = '', isListFirst = false, count = undefined, ...rules } = {},
+) {
   const sends = (ids) => [...ids].flatMap((id) => call('produce', id))
   const reads = [broker ? call('ask-broker', null, broker) : [], sends(late), call('read-all', null, [...list])]
   const history = historyFrom(
@@ -119,11 +123,18 @@ describe('a final read of no stated kind', () => {
       ids.map(queue),
       fc.tuple(ids, ids).map(([passed, left]) => topic(passed, left)),
     )
-    const property = fc.property(ids, brokers, ids, fc.boolean(), fc.nat(3), (list, broker, received, duplicates, left) => {
-      const as = (finalReadOf) => outcomeOf(list, broker, { received, duplicates, finalReadOf, ...counted(left) })
-      if (as(undefined).startsWith('invalid')) expect(as('results')).toMatch(/^invalid/)
-      if (as('broker').startsWith('invalid')) expect(as(undefined)).toMatch(/^invalid/)
-    })
+    const property = fc.property(
+      ids,
+      brokers,
+      ids,
+      fc.boolean(),
+      fc.nat(3),
+      (list, broker, received, duplicates, left) => {
+        const as = (finalReadOf) => outcomeOf(list, broker, { received, duplicates, finalReadOf, ...counted(left) })
+        if (as(undefined).startsWith('invalid')) expect(as('results')).toMatch(/^invalid/)
+        if (as('broker').startsWith('invalid')) expect(as(undefined)).toMatch(/^invalid/)
+      },
+    )
     fc.assert(property, { seed: 1, numRuns: 150 })
   })
 })

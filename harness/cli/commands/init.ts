@@ -89,7 +89,8 @@ function factsOf({ system: name, compose }: FoundSystem): Facts {
       seconds,
     }
   }
-  if (existsSync(name)) return { hasLeader: false, isCluster: false, needsEngine: true, keepsData: undefined, seconds: RUN_S }
+  if (existsSync(name))
+    return { hasLeader: false, isCluster: false, needsEngine: true, keepsData: undefined, seconds: RUN_S }
   throw new UsageError('BAD_OPTION', `--system: there is no file ${name}`, {
     hint: '`ordeal new system NAME` writes one to start from.',
   })

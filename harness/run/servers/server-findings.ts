@@ -13,7 +13,8 @@ const IF_BY_DESIGN =
   "Look for the cause in that server's log. If it exits on purpose after a pause or a partition, give its definition `exitsWhenCutOff: true`"
 
 /** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
-export type Exit = Life & WatchedEvent & {
+export type Exit = Life &
+  WatchedEvent & {
     readonly cause: Excuse | 'kill' | undefined
     /** The node was paused or cut off at its exit, or shortly before. */
     readonly wasCutOff: boolean

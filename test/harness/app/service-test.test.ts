@@ -44,7 +44,7 @@ function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd =
   }
   const app = new App({ scenario: { rate: 20, nodes: 1, settings: {} }, servers: { nodes: [] } })
   const inputs = new BrokerInputs(broker, options, app.signal)
-  const feed = new Feed(inputs, app.signal)
+  const { feed } = inputs
   app.feeds.push(feed)
   feed.rate = 20
   const running = Promise.allSettled([feed.run(), feed.followResults(250)])

@@ -123,7 +123,11 @@ describe('ordeal init', () => {
     ['patroni', 'leader', ['partition'], '40s'],
   ])('chooses faults and a time that fit %s', async (system, target, families, time) => {
     await init('--system', system)
-    expect(yamlIn('suite.yaml')).toMatchObject({ system, time, matrix: { nemesis: ['./plan.yaml', 'kill', ...families] } })
+    expect(yamlIn('suite.yaml')).toMatchObject({
+      system,
+      time,
+      matrix: { nemesis: ['./plan.yaml', 'kill', ...families] },
+    })
     expect(yamlIn('plan.yaml').steps[0].kill).toBe(target)
   })
 
