@@ -99,7 +99,13 @@ describe('a final read of no stated kind', () => {
     ['is shorter than the queue was before', 'c', queue(''), counted(2), UNCLEAR],
     ['is a part of what the queue had before, and the rest waits', 'c', queue('b'), counted(2), UNCLEAR],
     ['is longer than the queue was before', 'bc', queue(''), counted(1), LOST],
-    ['is as long as the queue was before, which has lost nothing since', 'c', queue('b'), counted(1), LOST],
+    [
+      'is as long as the queue was before, which has lost nothing since',
+      'c',
+      queue('b'),
+      counted(1),
+      `${LOST} delivery-pending`,
+    ],
     ['lacks an id that was not received, which is a loss for both kinds', 'b', undefined, { received: 'ab' }, LOST],
     ['was stored by 0.5.0, where it always was the broker', 'c', undefined, { hasOwnRead: undefined }, 'valid'],
   ])('is judged rightly if it %s', ([, list, broker, more, expected]) =>
