@@ -61,7 +61,9 @@ function searchAgain(history: History, { stats, anomalies }: CheckResult, isWhol
     stats['operationsLeftOut'] === undefined ? new Set() : unread(history, model),
   )
   if (split.type === 'problem') return []
-  const keys = split.keys.map((keyHistory) => withoutUnseen(keyHistory, model))
+  // The stored result counts the keys that the checker gave up on, but does not name them. If there are any, show only keys with anomalies.
+  const wasDecided = (key: string | undefined) => !stats['undecidedKeys'] || anomalies.some((each) => each.key === key)
+  const keys = split.keys.filter(({ key }) => wasDecided(key)).map((keyHistory) => withoutUnseen(keyHistory, model))
   const steps = EXTRA_STEPS + (isWhole ? 2 * history.length : 0)
   const { outcomes } = checkKeys(model, keys, { steps, bytes: MOST_BYTES })
   const found = (type: string) => outcomes.filter(({ outcome }) => outcome.type === type).length
@@ -69,12 +71,10 @@ function searchAgain(history: History, { stats, anomalies }: CheckResult, isWhol
   const violated = Number(stats['violatedKeys'])
   const isSame =
     split.keys.reduce((sum, { operations }) => sum + operations.length, 0) === stats['operations'] &&
-    violated <= found('violation') + found('undecided')
+    violated <= split.keys.length - found('linearizable')
   if (found('violation') > violated || (isWhole && !isSame)) return []
-  // The stored result counts the keys that the checker gave up on, but does not name them. If there are any, show only keys with anomalies.
-  const wasDecided = (key: string | undefined) => !stats['undecidedKeys'] || anomalies.some((each) => each.key === key)
   return outcomes.flatMap(({ keyHistory: { key, operations }, outcome }): readonly KeyOrder[] => {
-    if (outcome.type === 'undecided' || !wasDecided(key)) return []
+    if (outcome.type === 'undecided') return []
     const ordered = (outcome.type === 'violation' ? outcome.deepest : outcome.order).flatMap((i) => operations[i] ?? [])
     const states = () => unlessThrown(() => statesAfter(model, ordered), [])
     const order = { key, invocations: ordered.map(({ call }) => call), states }
