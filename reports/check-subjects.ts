@@ -27,6 +27,7 @@ const SUBJECTS = new Map(
     'state-hash': 'the servers’ final state',
     'broker-logs': 'the brokers’ data files',
     availability: 'the length of outages',
+    assertions: 'your assertions',
     app: 'your service’s progress',
     producer: 'your producer’s messages',
   }),

@@ -2,6 +2,7 @@
  * Describes the evidence that corroborates an invalid verdict: one line for the recheck by an independent checker, and
  * one for the re-runs.
  */
+import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
 import type { Recheck, Rerun } from '../harness/core/results/confirmation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, listed, tally } from './format.ts'
@@ -16,9 +17,10 @@ export type Confirmed = Pick<RunRecord, 'verdict' | 'results' | 'confirmation'>
 export function confirmationRows(record: Confirmed): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
-  const recheck = ['recheck', recheckSentence(confirmation.twin)] as const
+  const isAsserted = areOnlyAssertions(anomaliesOf(record).map(({ anomaly }) => anomaly.name))
+  const recheck = isAsserted ? [] : [['recheck', recheckSentence(confirmation.twin)] as const]
   const { reruns } = confirmation
-  return reruns === undefined ? [recheck] : [recheck, ['re-runs', rerunText(record, reruns)]]
+  return reruns === undefined ? recheck : [...recheck, ['re-runs', rerunText(record, reruns)]]
 }
 
 function recheckSentence(opinions: readonly Recheck[]): string {

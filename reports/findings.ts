@@ -26,12 +26,13 @@ export type AnomalyGroup = {
 /** Returns the findings of a run, the most severe first. */
 export function findingsOf(record: RunRecord): readonly AnomalyGroup[] {
   const all = distinctAnomalies(record).toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
-  const seen = all.filter(({ anomaly }) => anomaly.whiteBox !== true)
+  const asserted = all.filter(({ anomaly }) => anomaly.assertion !== undefined)
+  const seen = all.filter((each) => each.anomaly.whiteBox !== true && !asserted.includes(each))
   const following = checksFailingWith(all.map(({ anomaly }) => anomaly.name))
   const follows = ({ checkers }: DistinctAnomaly) => Number(checkers.every((checker) => following.includes(checker)))
   const inside = all.filter(({ anomaly }) => anomaly.whiteBox === true).sort((a, b) => follows(a) - follows(b))
   // If no client saw an anomaly, the first anomaly seen inside the nodes becomes the lead.
-  let rest = seen.length > 0 ? seen : inside.splice(0, 1)
+  let rest = [...(seen.length > 0 ? seen : inside.splice(0, 1)), ...asserted]
   const ofLoss = consequencesOfLoss(record.results)
   const findings: AnomalyGroup[] = []
   for (let [lead] = rest; lead !== undefined; [lead] = rest) {

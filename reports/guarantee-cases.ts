@@ -1,5 +1,7 @@
 /** Describes the tested Raft guarantees and the result of each scenario variant (form), for the terminal and the page. */
+
 import { concludeFacts, type Fact } from '../harness/core/fact.ts'
+import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
 import { type AttemptSpec, EXITED, type ScriptRecord, type Violation } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
 import type { Verdict } from '../harness/core/verdict.ts'
@@ -104,6 +106,8 @@ export function resultOf({ results }: FormAttempts): FormResult {
     text: `${word} ${count}/${total}`,
     phrase: count === 1 && total === 1 ? words : `${words} in ${count} of ${total} attempts`,
   })
+  const asserted = results.filter(({ kinds = [] }) => areOnlyAssertions(kinds)).length
+  if (invalid > 0 && asserted === invalid) return result('invalid', 'assertion failed', invalid)
   if (areAll('stale-read')) return result('invalid', 'stale read', invalid)
   if (areAll('majority-stalled')) return result('invalid', 'stalled', invalid, 'cluster stalled')
   if (areAll('no-write-served')) return result('invalid', 'stuck', invalid, 'cluster stuck')

@@ -48,7 +48,8 @@ export function variedLines(lines: readonly LogLine[], most: number): readonly L
 }
 
 /** Returns the time at which an anomaly's witness ends, or undefined if none of its operations is in the history. */
-export function caughtAt(history: History, { ops }: Anomaly): number | undefined {
+export function caughtAt(history: History, { ops, assertion }: Anomaly): number | undefined {
+  if (assertion !== undefined) return assertion.timeNs
   const { operations } = operationsOf(history, ops.slice(-OPS_LOOKED_AT))
   // An unknown operation counts with its start, because its end is only the time at which the harness stopped waiting.
   const ends = operations.map(({ startNs, endNs, outcome }) => (outcome === 'info' ? startNs : (endNs ?? startNs)))

@@ -1,5 +1,7 @@
 /** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
+
 import { placeText } from '../harness/core/plan/text.ts'
+import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
 import { PLAN_CHECKER, type RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { count, counted, duration, listed, seconds } from './format.ts'
@@ -118,7 +120,8 @@ export function hasFaults({ faults, crashPoints, app }: RunRecord): boolean {
 /** Returns true if `ordeal shrink` is worth suggesting: the run is invalid, can be repeated, and had more than one fault. */
 export function isWorthShrinking(record: RunRecord): boolean {
   const { verdict, faults, replay, scenario } = record
-  if (scenario.app !== undefined) return false
+  const names = record.results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))
+  if (scenario.app !== undefined || areOnlyAssertions(names)) return false
   const applied = faults.filter(({ phases }) => phases.applied !== undefined)
   return hasFaults(record) && verdict === 'invalid' && applied.length > 1 && replay.startsWith('ordeal run ')
 }

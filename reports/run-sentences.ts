@@ -3,6 +3,7 @@
 import { expectedText } from '../harness/core/option-values.ts'
 import { isOwnCode } from '../harness/core/own-code.ts'
 import { quoted } from '../harness/core/replay-command.ts'
+import { ASSERTIONS } from '../harness/core/results/assertion.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import {
   LENGTH_CHECKER,
@@ -56,9 +57,9 @@ export function shrinkCommand(folder: string | undefined): string {
   return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
 }
 
-/** Returns the checkers' results, except those on whether fault injection worked. Reports show those in the section on faults. */
+/** Returns the checkers' results, except those on the plan's assertions and on whether fault injection worked, which have their own place. */
 function checksOf({ results }: Pick<RunRecord, 'results'>): readonly CheckResult[] {
-  return results.filter(({ checker }) => ![PLAN_CHECKER, NEMESIS_CHECKER, LENGTH_CHECKER].includes(checker))
+  return results.filter(({ checker }) => ![PLAN_CHECKER, NEMESIS_CHECKER, LENGTH_CHECKER, ASSERTIONS].includes(checker))
 }
 
 /** Collapses the Raft monitors that passed into one result with their count, since twelve would not fit in the terminal. */

@@ -18,6 +18,7 @@ import { scriptReport } from './html/script/page.ts'
 import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
 import type { LogWindow, RunLog } from './log-window.ts'
+import { type PlanSource, readPlanSources } from './plan-sources.ts'
 import { readNodeLogs, readRunLog, readStepLogs } from './read-node-logs.ts'
 import { writeWhole } from './write-whole.ts'
 
@@ -33,6 +34,7 @@ export type Renderer = (
   folder?: string,
   hasPlanFile?: boolean,
   runLog?: RunLog,
+  sources?: readonly PlanSource[],
 ) => string
 
 /** A report that could not be written, with its file name and the error message. */
@@ -62,8 +64,9 @@ export function writeReports(
   // A page may be shared, so it must not reveal paths outside the working directory.
   const folder = here.startsWith('..') ? undefined : here
   const hasPlanFile = existsSync(join(directory, 'plan.yaml'))
+  const sources = readPlanSources(directory, record)
   return Object.entries(renderers).flatMap(([file, render]) =>
-    written(directory, file, () => render(inStoredOrder(record), history, logs, folder, hasPlanFile, runLog)),
+    written(directory, file, () => render(inStoredOrder(record), history, logs, folder, hasPlanFile, runLog, sources)),
   )
 }
 
@@ -75,7 +78,9 @@ export function writeScriptReports(directory: string, record: ScriptRecord, hist
   return [
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
     ...written(directory, 'junit.xml', () => tryJunit(record)),
-    ...written(directory, 'report.html', () => scriptReport(record, history, readStepLogs(directory, record))),
+    ...written(directory, 'report.html', () =>
+      scriptReport(record, history, readStepLogs(directory, record), readPlanSources(directory, record)),
+    ),
   ]
 }
 

@@ -10,10 +10,11 @@ import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts
 import { EnvironmentError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
+import { failedAssertion, scenarioThrew } from '../core/plan/users-error.ts'
 import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
 import { type LoadProgram, ScriptLoad } from './script-load.ts'
-import { ScriptVerbs, type VerbSetting } from './script-verbs.ts'
+import { ScriptVerbs, StoppedByAssertion, type VerbSetting } from './script-verbs.ts'
 import type { Performed, RecordFault } from './sim-host.ts'
 
 /** The default probe: a node is ready when it answers this request. */
@@ -79,14 +80,14 @@ export class ScriptConductor {
 
   /**
    * Runs a script to its end. Several scripts may run one after another. Throws NotReached if the script gives up or
-   * the time is up, and PluginError if the script or a client breaks its contract. Errors of the script and the runtime
-   * pass through. `onSleep` runs before each pause of the script, and may end it by throwing.
+   * the time is up, and PluginError if the script or a client breaks its contract. A failed assertion ends the script
+   * with NotReached too. Errors of the runtime pass through. `onSleep` runs before each pause of the script, and may end it by throwing.
    */
   *run(script: Script, onSleep?: () => Steps<void>): Steps<void> {
     const { runtime } = this.#setting
     let answer: ScriptAnswer = { timeNs: runtime.nowNs() }
     for (;;) {
-      const { done, value: command } = script.next(answer)
+      const { done, value: command } = this.#resume(script, answer)
       if (done === true) return
       if (runtime.nowNs() > this.#endNs) throw this.#tooLong()
       if (command.do === 'sleep' && onSleep !== undefined) yield* onSleep()
@@ -102,6 +103,18 @@ export class ScriptConductor {
     if (!this.verbs.runner.interpreter.background.isIdle) throw this.#tooLong()
     yield* this.verbs.stop()
     this.verbs.assertNoDoubt()
+  }
+
+  #resume(script: Script, answer: ScriptAnswer): ReturnType<Script['next']> {
+    try {
+      return script.next(answer)
+    } catch (error) {
+      if (error instanceof NotReached) throw error
+      const assertion = failedAssertion(error, answer.timeNs)
+      if (assertion === undefined) throw scenarioThrew(error)
+      this.verbs.runner.log.assertions.set(assertion, error)
+      throw new StoppedByAssertion()
+    }
   }
 
   #tooLong(): NotReached {

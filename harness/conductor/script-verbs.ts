@@ -24,6 +24,13 @@ export type VerbSetting = {
 
 const PLAN = { name: 'script' }
 
+/** The log of the steps has the assertion itself. */
+export class StoppedByAssertion extends NotReached {
+  constructor() {
+    super('an assertion failed')
+  }
+}
+
 export class ScriptVerbs {
   readonly runner: PlanRunner
   readonly commands: ScriptFaults
@@ -70,7 +77,9 @@ export class ScriptVerbs {
 
   /** Executes a plan step and returns its outcome, or undefined if the time ran out first. */
   *step(step: PlanStep): Steps<StepOutcome | undefined> {
-    return yield* this.#unlessDoubted(this.runner.interpreter.step(step, this.#scope))
+    const outcome = yield* this.#unlessDoubted(this.runner.interpreter.step(step, this.#scope))
+    this.runner.log.noteWait(step, outcome)
+    return outcome
   }
 
   /** Waits for the steps in the background, apart from those that repeat forever. */
@@ -90,8 +99,9 @@ export class ScriptVerbs {
       if (fault.label.target !== SCRIPT_TARGET) yield* this.complete(faults.heal(fault))
   }
 
-  /** Throws NotReached if a step has failed or was late, and UsageError PLAN_MISTAKE if it can never work. */
+  /** Throws NotReached if an assertion or a step has failed, or a step was late, and UsageError PLAN_MISTAKE if it can never work. */
   assertNoDoubt(): void {
+    if (this.runner.log.assertions.size > 0) throw new StoppedByAssertion()
     const [doubt] = this.runner.log.doubts
     if (doubt === undefined) return
     const { isMistake, hint, origin } = doubt

@@ -3,7 +3,7 @@
 import { FAMILY_VERBS } from '../core/faults/built-in.generated.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { callerOf } from '../core/plan/caller.ts'
-import { checkedScript, take, type Verb, verbFor } from '../core/plan/checked-script.ts'
+import { checkedScript, refuseAsync, take, type Verb, verbFor } from '../core/plan/checked-script.ts'
 import { methodName, VERBS } from '../core/plan/grammar.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import { readPlan, readSteps } from '../core/plan/read.ts'
@@ -48,6 +48,7 @@ export function plan(
 ): Plan {
   refuseUnknown('plan()', options, { name: 1, summary: 1, time: 1, tolerance: 1, families: 1, uses: 1 })
   const place = callerOf(plan)
+  refuseAsync(steps, place)
   const isMapping = new Written(steps).isMapping
   const {
     name = 'plan',
@@ -150,6 +151,7 @@ function isListOfScripts(value: unknown): value is readonly unknown[] {
 
 /** Turns nested steps, given as a function or a generator, into a function that the interpreter calls for each round. */
 function bodyOf(steps: unknown, place: FileLine | undefined): unknown {
+  refuseAsync(steps, place)
   if (typeof steps === 'function') return (event: StepOutcome) => checkedScript(() => steps(event) as PlanScript, place)
   if (!isScript(steps)) return steps
   const step = take(steps)

@@ -1,5 +1,5 @@
 /** The result of executing plans against an imaginary cluster, in which every trigger fires and every role is filled at once. */
-import type { Trigger } from '../core/plan/step.ts'
+import type { FileLine, Trigger } from '../core/plan/step.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 
 export type Rehearsal = {
@@ -12,4 +12,6 @@ export type Rehearsal = {
   readonly lengthNs: number
   /** True if a step repeats until the run ends. */
   readonly isEndless: boolean
+  /** For each assertion that failed on the imaginary cluster, the user's lines that led to it. The steps after it were not rehearsed. */
+  readonly cutShortAt?: readonly (readonly FileLine[])[]
 }

@@ -27,6 +27,8 @@ export type Anomaly = {
   readonly whiteBox?: boolean
   /** The details of a transaction isolation anomaly. */
   readonly isolation?: IsolationWitness
+  /** The message, place and time of an assertion that failed in the user's plan or scenario. */
+  readonly assertion?: FailedAssertion
   /** The details of a watch anomaly. */
   readonly watch?: WatchWitness
   /**
@@ -36,6 +38,12 @@ export type Anomaly = {
   readonly meaning?: string
   readonly headline?: string
   readonly damage?: DamageKind
+}
+
+export type FailedAssertion = {
+  readonly message: string
+  readonly place?: { readonly file: string; readonly line?: number }
+  readonly timeNs: number
 }
 
 export type DamageKind = 'lost' | 'duplicated' | 'stale'

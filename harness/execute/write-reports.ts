@@ -15,9 +15,18 @@ const PAGE = 'report.html'
 /** These renderers put a prefix such as `npx ordeal` into the page's commands, unless it would reveal a path of this machine. */
 const PASTEABLE_REPORTS: Readonly<Record<string, Renderer>> = {
   ...REPORT_FILES,
-  [PAGE]: (record, history, logs, folder, hasPlanFile, runLog) => {
+  [PAGE]: (record, history, logs, folder, hasPlanFile, runLog, sources) => {
     const command = ordealCommand()
-    return htmlReport(record, history, logs, folder, hasPlanFile, runLog, command.includes('/') ? undefined : command)
+    return htmlReport(
+      record,
+      history,
+      logs,
+      folder,
+      hasPlanFile,
+      runLog,
+      sources,
+      command.includes('/') ? undefined : command,
+    )
   },
 }
 

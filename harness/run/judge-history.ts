@@ -8,10 +8,11 @@ import type { RunFacts } from '../contracts/checker.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import type { ReadBack } from '../core/configuration.ts'
 import type { History } from '../core/history/history.ts'
+import { assertionRows } from '../core/results/assertion.ts'
 import { idleCutWarnings } from '../core/results/idle-cuts.ts'
 import { LEADERS_KEPT, type RunCircumstances, type RunRecord } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
-import type { CheckResult } from '../core/verdict.ts'
+import type { CheckResult, FailedAssertion } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
 import type { Observed } from '../observers/run-observer.ts'
 import type { EarlyEnd } from './drive/early-end.ts'
@@ -33,7 +34,9 @@ export type SeenLive = Known &
   Pick<Tried, 'families' | 'restarts' | 'plans' | 'isSimulated'> & {
     readonly leaders: LeaderLog
     readonly reportsLeader: boolean
-    readonly planLog?: { result(): CheckResult } | undefined
+    readonly planLog?:
+      | { result(): CheckResult; readonly assertions?: ReadonlyMap<FailedAssertion, unknown> }
+      | undefined
     readonly early?: EarlyEnd
     readonly closingResults?: readonly CheckResult[]
     readonly servers?: ServerFindings | undefined
@@ -112,6 +115,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
     ...(seen.results ?? []),
     ...(seen.planLog === undefined ? [] : [seen.planLog.result()]),
     ...observed.flatMap(({ results = [] }) => results),
+    ...assertionRows([...(seen.planLog?.assertions?.keys() ?? [])]),
   ]
   const impossibleFaults = impossibleIn(subject, seen)
   const exits = seen.servers?.exits ?? []

@@ -192,7 +192,8 @@ export async function checkHistory(driven: DrivenRun, unsaved: readonly string[]
   const checked = await run.check(whole, facts)
   const findings = judgeHistory(run, whole, seen, () => checked)
   const history = shownHistory(whole, checked)
-  return { history, facts, findings: { ...findings, ...(steps && { steps }) } }
+  const waits = driven.plans?.log.waits ?? []
+  return { history, facts, findings: { ...findings, ...(steps && { steps }), ...(waits.length > 0 && { waits }) } }
 }
 
 export type CheckedHistory = { readonly history: History; readonly facts: RunFacts; readonly findings: Findings }

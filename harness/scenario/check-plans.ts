@@ -32,6 +32,7 @@ import { checkCrashPoints } from './check-crash-points.ts'
 import { noteMishaps } from './mishap-steps.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 import { whyNotInjected } from './possible-families.ts'
+import { unrehearsedFamilies, unrehearsedTriggers } from './unrehearsed-steps.ts'
 
 export type Rehearsed = Omit<Rehearsal, 'families'> & {
   readonly families: readonly FaultFamily[]
@@ -109,7 +110,24 @@ export function rehearsePlans(
   }
   const rehearsal = rehearse(plans, { ...setting, family: tried })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, run)
-  return { ...rehearsal, plans, mishaps, families: rehearsal.families.map(family) }
+  const unrehearsed = unrehearsedFamilies(rehearsal, plans).filter((type) => isPossible(type, family))
+  return {
+    ...rehearsal,
+    plans,
+    mishaps,
+    families: [...new Set([...rehearsal.families, ...unrehearsed])].map(family),
+    triggers: [...rehearsal.triggers, ...unrehearsedTriggers(rehearsal, hasLeader)],
+  }
+}
+
+function isPossible(type: string, family: (type: string) => FaultFamily): boolean {
+  try {
+    family(type)
+    return true
+  } catch (error) {
+    if (error instanceof Mistake || error instanceof UsageError) return false
+    throw error
+  }
 }
 
 /** Wraps a fault family so that it rejects the disk faults that the simulator cannot inject. */

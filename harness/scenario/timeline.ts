@@ -11,6 +11,8 @@ import { possiblePart, requirePossible } from './possible-families.ts'
 import type { PreparedRun } from './prepare-run.ts'
 
 /** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
+import { unrehearsedWarnings } from './unrehearsed-steps.ts'
+
 export type DryStep = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
   readonly atNs: number
   readonly plan?: string
@@ -30,7 +32,7 @@ export function timelineOf(run: PreparedRun): DryRun {
   const { scenario, faultPlans = [], schedule } = run
   const { families, leftOut } = requirePossible(scenario, run.system, run.families)
   const random = schedule === undefined ? drawSchedule(run, families) : possiblePart(schedule, families)
-  const { steps, isEndless, families: ofPlans } = rehearsePlans(run, faultPlans)
+  const { steps, isEndless, families: ofPlans, cutShortAt = [] } = rehearsePlans(run, faultPlans)
   const injected = [...ofPlans, ...random.map(({ fault }) => fault)].map(({ type }) => type)
   const planned = steps.map(({ plannedNs, did, text, nodes, plan, place }) => ({
     atNs: plannedNs,
@@ -43,7 +45,7 @@ export function timelineOf(run: PreparedRun): DryRun {
     timeline: timeline.sort((a, b) => a.atNs - b.atNs),
     isEndless,
     leftOut: [...leftOut, ...(run.leftOut ?? [])],
-    warnings: overdueWarnings(steps, true),
+    warnings: [...overdueWarnings(steps, true), ...unrehearsedWarnings({ cutShortAt })],
     ...riskWarnings(scenario, declaredBy(run, scenario), injected),
   }
 }

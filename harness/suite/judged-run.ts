@@ -20,6 +20,7 @@ import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
 import { ANY_LOSS, type Grouped, groupedAnomaly } from '../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
+import { areOnlyAssertions } from '../core/results/assertion.ts'
 import { brokenIn, expectableIn, isExpected } from '../core/results/expectation.ts'
 import { consequencesOfLoss } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
@@ -80,8 +81,9 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const further = names(others).filter((name) => !isCovered(name, [rest.kind, ...ofLoss]))
   // A second bug could hide behind what comes with a loss, such as a stale read, so `any-loss` does not accept that.
   const besideLoss = known?.[ANY_LOSS] === undefined ? [] : names(others).filter((name) => ofLoss.includes(name))
+  const instead = areOnlyAssertions(run.kinds) ? 'only an assertion failed' : `the verdict is ${verdict}`
   const sentences = [
-    expected && `Expected ${expectedText(expected)}, but the verdict is ${verdict}.`,
+    expected && `Expected ${expectedText(expected)}, but ${instead}.`,
     known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
     besideLoss.length > 0 &&
       `A loss can come with ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,

@@ -69,8 +69,8 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const all = leading.toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const [worst] = all
   if (record.verdict !== 'invalid' || worst === undefined) return undefined
-  const first = leadAnomaly(all.map(({ anomaly }) => anomaly))
-  const lead = all.find(({ anomaly }) => anomaly === first) ?? worst
+  const lead = leadOf(all) ?? worst
+  if (lead.anomaly.assertion !== undefined) return assertionDiagnosis(record, lead)
   if (lead.anomaly.isolation !== undefined) return transactionDiagnosis(record, history, lead, lead.anomaly.isolation)
   const contradiction = contradictionOf(history, lead.anomaly)
   const write = contradiction && `${lead.anomaly.key}=${String(contradiction.newerValue.value)}`
@@ -123,6 +123,11 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...(copies === undefined ? {} : { copies }),
     faults,
   }
+}
+
+function leadOf(all: readonly DistinctAnomaly[]): DistinctAnomaly | undefined {
+  const first = leadAnomaly(all.map(({ anomaly }) => anomaly))
+  return all.find(({ anomaly }) => anomaly === first)
 }
 
 /** Returns the labelled sentences with which the terminal, the page and a failed test explain a violation. */
@@ -202,6 +207,24 @@ function transactionDiagnosis(
   const headline = isolationHeadline(record, lead.anomaly, witness)
   const next = safeSettingsStep(rows) ?? generalStep(record, lead.anomaly)
   return { headline, names: [lead.anomaly.name], what, why: why.join(' '), next, lead, faults }
+}
+
+/** Only the user knows what an assertion means, so no fault or setting is blamed for it. */
+function assertionDiagnosis(record: RunRecord, lead: DistinctAnomaly): Diagnosis {
+  const { anomaly } = lead
+  const isUnnamed = record.scenario.expect?.verdict === 'invalid' && record.expectationMet === false
+  const next = isUnnamed
+    ? `To expect this failure, write invalid:${anomaly.name}.`
+    : 'See the times of the plan’s steps under Faults in the report.'
+  const what = asSentence(clipped(anomaly.sentence, LONGEST_SENTENCE))
+  return {
+    headline: headlineOf(anomaly),
+    names: [anomaly.name],
+    what,
+    ...(!record.expectationMet && { next }),
+    lead,
+    faults: [],
+  }
 }
 
 /** Returns true for a long fork in which transactions see the writes of their own node, but miss those of other nodes. */

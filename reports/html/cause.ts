@@ -57,6 +57,7 @@ export function cause(record: RunRecord, diagnosis: Diagnosis): Markup {
 
 export function causePicture(record: RunRecord, history: History, diagnosis: Diagnosis, colour: BandColour): Content {
   const { lead, faults, contradiction, copies } = diagnosis
+  if (lead.anomaly.assertion !== undefined) return undefined
   const transactions = transactionsPicture(history, lead.anomaly)
   if (transactions !== undefined) return transactions
   if (lead.anomaly.watch !== undefined) return watchTable(lead.anomaly)

@@ -12,6 +12,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { faultViews } from '../fault-view.ts'
 import { dateText } from '../format.ts'
 import type { LogWindow, RunLog } from '../log-window.ts'
+import type { PlanSource } from '../plan-sources.ts'
 import { runFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { banner } from './banner.ts'
 import { SCRIPT } from './browser/script-text.ts'
@@ -26,9 +27,11 @@ import { hasInside, insideSections } from './inside/section.ts'
 import { BAND_COLOURS } from './lanes.ts'
 import { leadershipSection } from './leadership.ts'
 import { LIFE_STYLE } from './life-lines/life-style.ts'
+import type { Markup } from './markup.ts'
 import { files, leftOut } from './notes.ts'
 import { overview } from './overview.ts'
 import { PLAN_STYLE, planSection } from './plan.ts'
+import { SOURCE_STYLE } from './plan-source.ts'
 import { RAFT_STYLE } from './raft/raft-style.ts'
 import { serviceLogs } from './service-steps.ts'
 import { STYLE } from './style.ts'
@@ -40,7 +43,8 @@ import { inViews, type PageTab } from './views.ts'
 /**
  * `logs` holds the nodes' log lines around the witnesses, if the nodes keep logs. `folder` is the path of the run as a
  * user would type it. `hasPlanFile` says that this folder has a plan.yaml, which the runs of earlier releases lack.
- * `runLog` holds the nodes' log lines for the timeline. `command` has the words that start ordeal in the user's shell.
+ * `runLog` holds the nodes' log lines for the timeline, and `sources` the text of the plans.
+ * `command` has the words that start ordeal in the user's shell.
  */
 export function htmlReport(
   record: RunRecord,
@@ -49,6 +53,7 @@ export function htmlReport(
   folder?: string,
   hasPlanFile = false,
   runLog?: RunLog,
+  sources: readonly PlanSource[] = [],
   command = 'ordeal',
 ): string {
   const history = isOwnCode(record.scenario) ? withCallers(recorded) : recorded
@@ -74,7 +79,7 @@ export function htmlReport(
     {
       id: 'nemesis',
       title: 'Faults',
-      sections: [planSection(record), faultTable(record, faults), diskSection(record)],
+      sections: [planSection(record, sources), faultTable(record, faults), diskSection(record)],
     },
     { id: 'results', title: 'Checks', sections: [results(record), outcomes(record)] },
     {
@@ -86,18 +91,23 @@ export function htmlReport(
   return htmlDocument({
     title,
     brand: ['report', `${record.scenario.name} · ${dateText(record.startedAt)}`],
-    styles: [
-      STYLE,
-      CHART_STYLE,
-      LIFE_STYLE,
-      ...(record.results.some(({ checker }) => checker === 'isolation') ? [TRANSACTION_STYLE] : []),
-      ...(hasInside(record) ? [RAFT_STYLE, INSIDE_STYLE] : []),
-      ...(record.steps === undefined ? [] : [PLAN_STYLE]),
-    ],
+    styles: stylesOf(record, sources),
     ...inViews(views),
     footer:
       'Times are seconds since the run\u2019s start. ' +
       'A report is made from the run\u2019s files alone; making it again never changes a verdict.',
     script: SCRIPT,
   })
+}
+
+function stylesOf(record: RunRecord, sources: readonly PlanSource[]): readonly Markup[] {
+  return [
+    STYLE,
+    CHART_STYLE,
+    LIFE_STYLE,
+    ...(record.results.some(({ checker }) => checker === 'isolation') ? [TRANSACTION_STYLE] : []),
+    ...(hasInside(record) ? [RAFT_STYLE, INSIDE_STYLE] : []),
+    ...(record.steps === undefined ? [] : [PLAN_STYLE]),
+    ...(sources.length === 0 ? [] : [SOURCE_STYLE]),
+  ]
 }

@@ -2,6 +2,7 @@
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { StepRecord } from '../../harness/core/results/step-record.ts'
 import { count, counted, duration, seconds } from '../format.ts'
+import type { PlanSource } from '../plan-sources.ts'
 import {
   latenessNs,
   latenessText,
@@ -16,6 +17,7 @@ import {
 import { clipped } from '../visible.ts'
 import { card, details, note, scrollable } from './blocks.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from './markup.ts'
+import { sourceTables } from './plan-source.ts'
 import { type Column, table } from './table.ts'
 
 const MOST_UNFOLDED = 24
@@ -84,7 +86,7 @@ const ROUND_COLUMNS: readonly Column<Rounds>[] = [
   { head: 'Where', cell: ({ first }) => where(first) },
 ]
 
-export function planSection(record: RunRecord): Content {
+export function planSection(record: RunRecord, sources: readonly PlanSource[] = []): Content {
   const { steps = [] } = record
   const summary = stepSummary(record)
   if (summary === undefined) return undefined
@@ -93,6 +95,7 @@ export function planSection(record: RunRecord): Content {
   const body = ownLines(
     moments !== undefined && html`<p>Moments at which an aimed fault was in force: ${moments}.</p>`,
     html`<p>${names.length > 0 && html`<code>${clipped(names.join(', '), 200)}</code>: `}${summary}.</p>`,
+    sources.length > 0 && sourceTables(record, sources),
     steps.length > MOST_UNFOLDED ? longList(steps) : steps.length > 0 && stepTable('Table of the steps', steps),
   )
   return card('plan', 'Steps of the plan', body)

@@ -5,6 +5,7 @@
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
+import { ASSERTION_FAILED, ASSERTIONS, areOnlyAssertions } from '../../harness/core/results/assertion.ts'
 import { SERVERS } from '../../harness/core/results/exits.ts'
 import { type AttemptSpec, STALLED } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
@@ -39,6 +40,10 @@ import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
 const COLOUR: Readonly<Record<FactStatus, string>> = { proved: '32', refuted: '1;31', unknown: '1;33' }
 const VERDICT_COLOUR: Readonly<Record<Verdict, string>> = { valid: '1;32', invalid: '1;31', unknown: '1;33' }
+const SOURCES = new Map([
+  ['raft-log', "members' logs"],
+  [ASSERTIONS, 'your script'],
+])
 const PROOFS_SHOWN = 6
 const REASONS_SHOWN = 3
 /** The facts are limited to this many lines, so that they fit on a screen of 40 lines with the heading and the path. */
@@ -111,7 +116,8 @@ export function formText(
   const seeds = seed === undefined ? '' : n === 1 ? `, seed ${seed}` : `, seeds from ${seed}`
   const unit = seed === undefined ? 's' : 's simulated'
   const remarks = [
-    ...(firstTry === n
+    // An assertion stops a script before anything says whether it reached its situation.
+    ...(firstTry === n || results.some(({ kinds }) => kinds?.includes(ASSERTION_FAILED))
       ? []
       : [`  ${reached} of ${n} attempts reached the situation to test, ${firstTry} at the first try.`]),
     ...totalsLines([attempts]).flatMap(paragraph),
@@ -150,8 +156,8 @@ function warningLines(shown: KeptTry | undefined): readonly string[] {
 /** Reports runs in which a checker found a violation but the scenario's set-up failed. They do not count against the tested guarantee. */
 function unreachedViolations(results: readonly AttemptResult[]): readonly string[] {
   const count = results.filter(
-    ({ outcome, verdict, violations }) =>
-      outcome === 'not reached' && verdict === 'invalid' && String(violations) !== STALLED,
+    ({ outcome, verdict, violations, kinds = [] }) =>
+      outcome === 'not reached' && verdict === 'invalid' && String(violations) !== STALLED && !areOnlyAssertions(kinds),
   ).length
   if (count === 0) return []
   return [`  In ${counted(count, 'attempt')} that did not reach the situation, a checker found a violation.`]
@@ -182,7 +188,7 @@ function attemptLines(
   const checks = withMonitorsCounted(record.results).filter(({ checker }) => checker !== SERVERS)
   const clients = checks.flatMap(({ checker, verdict, reason, anomalies, isMonitor }) => {
     const symbol = verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'
-    const source = isMonitor ? "nodes' steps" : checker === 'raft-log' ? "members' logs" : "clients' history"
+    const source = isMonitor ? "nodes' steps" : (SOURCES.get(checker) ?? "clients' history")
     return [
       `  ${symbol} ${source}, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
       // Show only a monitor's first anomaly, because it reports the same defect again at each later log entry.

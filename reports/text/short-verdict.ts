@@ -4,6 +4,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
+import { ASSERTION_FAILED, assertionPlace, assertionsIn } from '../../harness/core/results/assertion.ts'
 import { brokenIn } from '../../harness/core/results/expectation.ts'
 import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -34,6 +35,7 @@ import {
   stoppedLines,
 } from '../run-sentences.ts'
 import { LOG_LINES } from '../server-log.ts'
+import { clipped } from '../visible.ts'
 import { hints } from './hints.ts'
 import { witnessLabel } from './witness.ts'
 
@@ -98,7 +100,14 @@ function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): 
 
 /** Lists the anomalies that the report has not named yet. */
 export function otherAnomalyRows(record: RunRecord, named: readonly string[]): readonly Row[] {
-  const others = [...new Set(brokenIn(record).map(({ name }) => name))].filter((name) => !isCovered(name, named))
+  const [assertion] = assertionsIn(record.results)
+  const others = [...new Set(brokenIn(record).map(({ name }) => name))]
+    .filter((name) => !isCovered(name, named))
+    .map((name) =>
+      assertion && name === ASSERTION_FAILED
+        ? `${name} (${assertionPlace(assertion)}: ${clipped(assertion.message, 160)})`
+        : name,
+    )
   return others.length === 0 ? [] : [{ label: 'also found', text: others.join(', ') }]
 }
 

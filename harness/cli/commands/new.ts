@@ -11,15 +11,19 @@ const KINDS = ['plan', 'system', 'workload', 'checker', 'model', 'nemesis', 'sce
 const PLACEHOLDER = /\bmine\b/g
 
 /** Throws UsageError for an unknown kind or an invalid name, and with the code EXISTS instead of overwriting a file. */
-export function makeNew(kind: string, name: string): number {
+export function makeNew(kind: string, given: string): number {
+  const name = given.replace(/\.ts$/, '')
+  const isYaml = kind === 'plan' && name === given
   if (!KINDS.includes(kind)) throw unknownName('UNKNOWN_KIND', 'kind of file', kind, KINDS)
   if (!/^[a-z][a-z0-9-]*$/.test(name))
     throw new UsageError('NEW_NAME', `'${name}' cannot be its name: small letters, digits and dashes, a letter first`)
-  const endings = [kind === 'plan' ? '.yaml' : '.ts', '.test.ts', ...(kind === 'system' ? ['.server.mjs'] : [])]
+  const endings = [isYaml ? '.yaml' : '.ts', '.test.ts', ...(kind === 'system' ? ['.server.mjs'] : [])]
   const files = new Map(
     endings.map((ending) => [
       `${name}${ending}`,
-      templateAt(`harness/templates/${kind}${ending}.txt`, (text) => text.replaceAll(PLACEHOLDER, name)),
+      templateAt(`harness/templates/${kind}${ending}.txt`, (text) =>
+        (isYaml ? text : text.replace('./mine.yaml', './mine.ts')).replaceAll(PLACEHOLDER, name),
+      ),
     ]),
   )
   for (const file of files.keys())

@@ -44,7 +44,7 @@ export function addNew(program: Command, ended: Ended): void {
     .summary('write a working example of a plan or a plugin to start from')
     .description('Writes a working and commented example, and its test. A plan is NAME.yaml, and a plugin is NAME.ts.')
     .argument('<kind>', 'plan, system, workload, checker, model, nemesis (a fault family) or scenario (a directed one)')
-    .argument('<name>')
+    .argument('<name>', 'NAME.ts writes a plan in TypeScript')
     .action(async (kind, name) => ended((await import('../commands/new.ts')).makeNew(kind, name)))
 }
 

@@ -3,22 +3,18 @@
  * upon an event. actions.ts carries the actions out. Every method that executes a step returns undefined if the step failed, after
  * the reason has been noted in the log.
  */
-import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
-import { firstPlaceIn } from '../../core/plan/caller.ts'
 import {
   type Body,
   IT,
   NODE_WORDS,
   type NodeAction,
-  type PlanScript,
   type PlanStep,
   STEPS_MAX,
-  type StepAnswer,
   type StepOutcome,
   type Trigger,
   WITHIN_NS,
 } from '../../core/plan/step.ts'
-import { actionText, placeText, triggerText } from '../../core/plan/text.ts'
+import { actionText, triggerText } from '../../core/plan/text.ts'
 import { overdueOf } from '../../core/results/overdue-steps.ts'
 import type { Task } from '../ask.ts'
 import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './actions.ts'
@@ -27,6 +23,7 @@ import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
+import { runScript } from './run-script.ts'
 import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
 import { seconds } from './step-log.ts'
@@ -76,8 +73,14 @@ export class Interpreter {
 
   /** Executes a list of steps or a script in sequence, and returns the outcome of its last step. */
   *body(body: Body, scope: Scope): Done {
-    let outcome: StepOutcome | undefined = this.#outcome(scope.get(IT) ?? [])
-    if (typeof body === 'function') return yield* this.#runScript(body, scope, outcome)
+    const first = this.#outcome(scope.get(IT) ?? [])
+    if (typeof body === 'function')
+      return yield* runScript(
+        () => body(first),
+        { stage: this.#stage, scope, first },
+        (step) => this.step(step, scope),
+      )
+    let outcome: StepOutcome | undefined = first
     const lasting = new TaskGroup(this.#stage.host)
     for (const [i, step] of body.entries()) {
       // A step with a fixed time (`at`) does not wait for the duration (`for`) of the previous step's fault to pass.
@@ -101,20 +104,6 @@ export class Interpreter {
     if (isImmediateFault(step)) return yield* this.#noteMiss(step, scope, this.#schedule(step, scope, group))
     group.spawn(dropResult(this.#noteMiss(step, branch, this.#schedule(step, branch))))
     return this.#outcome([])
-  }
-
-  *#runScript(body: Body & ((event: StepOutcome) => PlanScript), scope: Scope, event: StepOutcome): Done {
-    const script = callPlan(scope, () => body(event))
-    let outcome: StepOutcome | undefined = event
-    while (outcome !== undefined) {
-      const answer: StepAnswer = { timeNs: this.#stage.host.nowNs(), outcome }
-      const { done, value: command } = callPlan(scope, () => script.next(answer))
-      if (done === true) break
-      if (command?.do !== 'step')
-        throw planThrew(scope, 'it yielded something that is no step. Call each verb with `yield*`')
-      outcome = yield* this.step(command.step, scope)
-    }
-    return outcome
   }
 
   *#noteMiss(step: PlanStep, scope: Scope, task: Done): Done {
@@ -363,29 +352,4 @@ function neverFired(trigger: Trigger, howOften: string, withinNs: number | undef
 /** Identifies a step by its source line and action, because a TypeScript plan creates new step objects in each iteration. */
 function keyOf({ place, action }: PlanStep): string {
   return `${place?.file} ${place?.line} ${actionText(action)}`
-}
-
-function callPlan<Result>(scope: Scope, code: () => Result): Result {
-  try {
-    return code()
-  } catch (error) {
-    throw error instanceof HarnessError ? error : planThrew(scope, messageOf(error), error)
-  }
-}
-
-function planThrew({ plan }: Scope, why: string, cause?: unknown): PluginError {
-  const place = cause instanceof Error ? firstPlaceIn(String(cause.stack)) : undefined
-  // Recognize a misspelled call such as `yield* t.kil()`, for which V8 reports only "is not iterable", without the method's name.
-  const isNoVerb = /^yield\* .* is not iterable/.test(why)
-  const what = isNoVerb ? 'what follows `yield*` is not a verb' : why
-  return new PluginError(
-    'PLAN_THREW',
-    `the plan '${plan.name}' failed${place ? ` at ${placeText(place)}` : ''}: ${what}`,
-    {
-      hint: isNoVerb
-        ? 'docs/reference/plans.md lists the verbs, such as `t.until` to wait for an event and `t.heal` to restart a node.'
-        : 'A plan runs several times: first against an imaginary cluster, to find mistakes, and then against the real one.',
-      cause,
-    },
-  )
 }

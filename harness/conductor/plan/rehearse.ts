@@ -6,6 +6,7 @@ import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { Rehearsal } from '../../contracts/rehearsal.ts'
 import { HarnessError, UsageError } from '../../core/errors.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
+import { usersPlacesIn } from '../../core/plan/users-error.ts'
 import { nodesLedBy, type Roles } from '../../core/roles.ts'
 import { type HostedCluster, LEADER_POLL_NS, SimHost } from '../sim-host.ts'
 import { ImaginaryEvents } from './imaginary-events.ts'
@@ -31,7 +32,10 @@ export type RehearsalSetting = {
   readonly toleranceNs?: number | undefined
 }
 
-/** Throws UsageError PLAN_MISTAKE for the first step that cannot work, and PluginError PLAN_THREW if a plan's own code throws. */
+/**
+ * Throws UsageError PLAN_MISTAKE for the first step that cannot work, and PluginError PLAN_THREW if a plan's own code throws. An
+ * assertion that fails here proves nothing, and only ends the rehearsal of its steps.
+ */
 export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting): Rehearsal {
   const cluster = new ImaginaryCluster(setting.nodes, setting.roles)
   if (setting.reportsSync !== false) cluster.status = () => []
@@ -84,6 +88,7 @@ export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting)
     triggers: [...triggers.values()],
     lengthNs: endedNs,
     isEndless: interpreter.hasEndlessStep,
+    ...(log.assertions.size > 0 && { cutShortAt: [...log.assertions.values()].map(usersPlacesIn) }),
   }
 }
 

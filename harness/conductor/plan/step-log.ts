@@ -1,11 +1,12 @@
 /** Collects what the steps of the plans did, and the reasons to doubt that the run tested what the plans ask for. */
 
 import { because } from '../../core/doubts/doubt.ts'
-import { TOLERANCE_NS } from '../../core/plan/step.ts'
+import { type PlanStep, type StepOutcome, TOLERANCE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
+import { isUsersFile } from '../../core/plan/users-error.ts'
 import { PLAN_CHECKER } from '../../core/results/record.ts'
-import type { StepRecord } from '../../core/results/step-record.ts'
-import { type CheckResult, concluded } from '../../core/verdict.ts'
+import type { StepRecord, WaitRecord } from '../../core/results/step-record.ts'
+import { type CheckResult, concluded, type FailedAssertion } from '../../core/verdict.ts'
 import type { Origin } from './scope.ts'
 
 export type StepDoubt = {
@@ -20,6 +21,9 @@ const DOUBTS_SHOWN = 3
 /** How late an event-triggered fault may begin and still count. On containers it may queue behind a kill, which takes hundreds of ms. */
 const AIM_TOLERANCE_NS = 500_000_000
 
+const WAITS = ['wait', 'choose', 'await-ready', 'await-sync']
+const WAITS_MAX = 1_000
+
 export function seconds(timeNs: number): string {
   return `${Number((timeNs / 1e9).toFixed(3))} s`
 }
@@ -31,6 +35,9 @@ export function doubtText({ origin: { plan, place }, sentence }: StepDoubt): str
 export class StepLog {
   /** True if one of the plans was generated to aim faults at rare events, as with `--nemesis aimed`. */
   isAimed = false
+  /** The assertions that have failed, in order, each with the error that it threw. */
+  readonly assertions: Map<FailedAssertion, unknown> = new Map()
+  readonly waits: WaitRecord[] = []
   /** For each kind of event, such as an election, the number of faults that targeted it, began soon enough and took effect. */
   readonly #hits = new Map<string, number>()
   readonly #steps = new Map<number, StepRecord>()
@@ -70,6 +77,12 @@ export class StepLog {
     return (flaps) => {
       this.#steps.set(order, { ...record, flaps })
     }
+  }
+
+  /** Notes when a step of the user's code ended, if it is one that leaves no other record. Assertions often compare these times. */
+  noteWait({ action, place, when, isBackground }: PlanStep, outcome: StepOutcome | undefined): void {
+    if (!WAITS.includes(action.do) || when !== undefined || isBackground || this.waits.length >= WAITS_MAX) return
+    if (outcome && place && isUsersFile(place)) this.waits.push({ place, nodes: outcome.nodes, timeNs: outcome.timeNs })
   }
 
   /** Returns whether the action `what` began on time. If it was too late, this also records a reason for an unknown verdict. */

@@ -30,6 +30,19 @@ export function take(value: object): PlanStep | undefined {
   return step
 }
 
+/** Throws UsageError PLAN_MISTAKE for an `async` function. That must happen before the call, since its loop might never end. */
+export function refuseAsync(steps: unknown, place?: FileLine): void {
+  if (/^\[object Async(Generator)?Function]$/.test(Object.prototype.toString.call(steps))) throw notAGenerator(place)
+}
+
+function notAGenerator(place: FileLine | undefined): Error {
+  return planMistake(
+    place,
+    'a plan or a script is a `function*`, and cannot be `async`',
+    "Write `function* (t) { ... }`, and `yield*` in place of each `await`, as in `yield* t.kill('leader')`.",
+  )
+}
+
 /** Runs the script that `start` returns. Throws UsageError PLAN_MISTAKE if a call such as `t.kill(...)` lacked its `yield*`. */
 export function* checkedScript<Command, Result, Answer>(
   start: () => Generator<Command, Result, Answer>,
@@ -37,6 +50,11 @@ export function* checkedScript<Command, Result, Answer>(
 ): Generator<Command, Result, Answer> {
   const pending = new Set<Verb>()
   const script = collecting(pending, start)
+  if ((script as unknown) instanceof Promise) {
+    // The error below already reports this function, so its own rejection must not end the process.
+    Promise.resolve(script).catch(() => {})
+    throw notAGenerator(place)
+  }
   if (Object.prototype.toString.call(script) !== '[object Generator]') {
     refuseForgotten(pending)
     throw planMistake(

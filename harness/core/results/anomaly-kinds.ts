@@ -4,6 +4,7 @@
  * (contracts/checker.ts).
  */
 import type { Anomaly } from '../verdict.ts'
+import { ASSERTION_FAILED } from './assertion.ts'
 
 export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
 
@@ -127,6 +128,7 @@ const OF_FAILURES = new Map([
   ['stuck-client', 'A client stayed broken after the cluster had recovered'],
   ['stuck-service', 'The service stood still until it was restarted'],
   ['client-crashed', 'A client crashed'],
+  [ASSERTION_FAILED, 'An assertion failed'],
 ])
 
 export const ANOMALY_NAMES: readonly string[] = [...ANOMALY_KINDS.flatMap(({ names }) => names), ...OF_FAILURES.keys()]
@@ -136,10 +138,10 @@ export type AnomalyName = (typeof KINDS)[number]['names'][number]
 /** An anomaly with one of the built-in names, each of which has a severity rank and a report headline. */
 export type KnownAnomaly = Anomaly & { readonly name: AnomalyName }
 
-/** Returns the anomaly's rank, where 0 is the worst. Unranked names come last. */
+/** Returns the anomaly's rank, where 0 is the worst. Unranked names come last, apart from a failed assertion. */
 export function severityOf(anomaly: string): number {
   const at = ANOMALY_KINDS.findIndex(({ names }) => names.includes(anomaly))
-  return at === -1 ? ANOMALY_KINDS.length : at
+  return at === -1 ? ANOMALY_KINDS.length + Number(anomaly === ASSERTION_FAILED) : at
 }
 
 /**

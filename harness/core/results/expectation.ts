@@ -4,13 +4,16 @@ import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
 import { ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
+import { areOnlyAssertions } from './assertion.ts'
 import type { ScriptRecord } from './script-record.ts'
 
 type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals'>>
 
+/** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system. */
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
   const { anomaly } = expected
-  return verdict === expected.verdict && (anomaly === undefined || kinds.some((kind) => standsFor(anomaly, kind)))
+  if (verdict !== expected.verdict) return false
+  return anomaly === undefined ? !areOnlyAssertions(kinds) : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
 /** Returns the names of a run's anomalies and refuted facts, including those that earlier releases gave them. */

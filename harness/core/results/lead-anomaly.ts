@@ -5,6 +5,7 @@
 
 import type { Anomaly, CheckResult } from '../verdict.ts'
 import { severityOf } from './anomaly-kinds.ts'
+import { ASSERTIONS } from './assertion.ts'
 import { PROOFS } from './totals.ts'
 
 /**
@@ -19,7 +20,7 @@ export function leadAnomaly(anomalies: readonly Anomaly[]): Anomaly | undefined 
 /** Drops the results of the simulator's internal invariant checks if another check found an anomaly: what clients saw comes first. */
 export function leadingResults(results: readonly CheckResult[]): readonly CheckResult[] {
   const others = results.filter(({ isMonitor }) => !isMonitor)
-  return others.some(({ anomalies }) => anomalies.length > 0) ? others : results
+  return others.some(({ checker, anomalies }) => checker !== ASSERTIONS && anomalies.length > 0) ? others : results
 }
 
 /** With each of these anomalies, the named checks fail as a matter of course. For example, a node that lags ends in another state. */

@@ -26,7 +26,7 @@ import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
 import type { RiskTrials, RiskWarnings } from './risks.ts'
 import type { ServiceRecord } from './service.ts'
-import type { StepRecord } from './step-record.ts'
+import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { RunTimings } from './timings.ts'
 
 export const RECORD_FORMAT = 1
@@ -102,6 +102,8 @@ export type RunRecord = {
   readonly faults: readonly FaultSummary[]
   /** What the plans of faults did, in order of time. It is absent if the run had no plan. */
   readonly steps?: readonly StepRecord[]
+  /** When the waits and choices of the user's TypeScript ended. */
+  readonly waits?: readonly WaitRecord[]
   /** Which service opened connections to which. It is absent if the run did not observe that. */
   readonly links?: readonly ServiceLink[]
   /** The outcomes of `--nemesis crash-points`. */
@@ -222,6 +224,7 @@ export const CIRCUMSTANCES = [
   'warnings',
   'riskTrials',
   'steps',
+  'waits',
   'links',
   'crashPoints',
   'app',

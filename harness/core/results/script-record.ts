@@ -15,9 +15,11 @@ import type { AttachedCluster } from '../scenario.ts'
 import type { ScriptNotes } from '../script-notes.ts'
 import type { Sequence } from '../sequence.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
+import { areOnlyAssertions } from './assertion.ts'
 import type { Confirmation } from './confirmation.ts'
 import type { Declared } from './declared.ts'
 import { type ExitRecord, SERVERS } from './exits.ts'
+import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { Totals } from './totals.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
@@ -157,6 +159,9 @@ export type ScriptRecord = Retrying & {
   readonly notChecked?: readonly string[]
   readonly facts: readonly Fact[]
   readonly story: ScriptNotes
+  /** What the verbs of a user's script did, each with its line. */
+  readonly steps?: readonly StepRecord[]
+  readonly waits?: readonly WaitRecord[]
   /** The checkers' results, which are based on the clients' history. `raft-log` is added if the members' logs contradict Raft. */
   readonly results: readonly CheckResult[]
   /**
@@ -223,7 +228,13 @@ export function outcomeWord({
   outcome,
   verdict,
   violations,
-}: Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations'>): string {
+  results = [],
+}: Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations'> & Partial<Pick<ScriptRecord, 'results'>>): string {
+  if (
+    outcome !== 'violated' &&
+    areOnlyAssertions(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name)))
+  )
+    return 'assertion failed'
   if (String(violations) === STALLED) return 'stalled'
   if (verdict === 'invalid') return outcome === 'violated' ? outcome : 'invalid'
   return verdict === 'unknown' && outcome === 'held' ? 'undecided' : outcome

@@ -36,3 +36,6 @@ export type StepRecord = {
    */
   readonly flaps?: { readonly count: number; readonly confirmed: number; readonly lastMeasured?: Json }
 }
+
+/** The end of a step in the user's code that acts on nothing, such as a wait or a choice of nodes. */
+export type WaitRecord = { readonly place: FileLine; readonly nodes: readonly string[]; readonly timeNs: number }

@@ -10,6 +10,7 @@ import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { planText } from '../../core/plan/write.ts'
 import { scenarioName } from '../../core/replay-command.ts'
+import { ASSERTION_FAILED } from '../../core/results/assertion.ts'
 import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.ts'
 import { leadAnomaly, leadingResults } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
@@ -59,6 +60,10 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
+  if (anomaly.name === ASSERTION_FAILED)
+    throw new UsageError('NOTHING_TO_SHRINK', `an assertion failed in ${folder}, and a shrunk plan has only faults`, {
+      hint: 'Take steps out of your own plan, and run it again.',
+    })
   const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   if (options.trustPlugins !== true) requireTrustedCommands(folder, written, stored.families.filter(isUsersFamily))

@@ -15,9 +15,10 @@ import {
   type ScriptTimings,
   type Stall,
 } from '../../core/results/script-record.ts'
+import type { StepRecord, WaitRecord } from '../../core/results/step-record.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
-import type { CheckResult } from '../../core/verdict.ts'
+import type { CheckResult, FailedAssertion } from '../../core/verdict.ts'
 import type { ServerFindings } from '../servers/server-findings.ts'
 import { type RunStore, SCRIPT_FILE, storedKind } from '../store/store.ts'
 import type { ClosingReads } from './closing-reads.ts'
@@ -44,6 +45,11 @@ export type AttemptFacts = Retrying & {
   readonly stoppedAfterScript?: true
   /** The likely mistakes in the script, such as a step without `yield*`, and the known bugs of the version. They do not change the verdict. */
   readonly warnings?: readonly string[]
+  /** The assertions that failed in a user's script, which then stopped. */
+  readonly assertions?: readonly FailedAssertion[]
+  /** What the verbs of a user's script did. */
+  readonly steps?: readonly StepRecord[]
+  readonly waits?: readonly WaitRecord[]
   readonly closing?: ClosingReads
   readonly stall?: Stall
   /** What the watch on the servers found. The attempts of earlier releases lack it. */

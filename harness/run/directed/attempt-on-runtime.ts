@@ -19,6 +19,7 @@ import {
   type DirectedScenario,
   type NoteRecorder,
   NotReached,
+  type Script,
   type ScriptContext,
 } from '../../contracts/script.ts'
 import { notingUnused, type UnusedSteps, unusedWarnings } from '../../contracts/script-calls.ts'
@@ -26,7 +27,8 @@ import type { Steps } from '../../contracts/script-runtime.ts'
 import { acceptsAnyFunction } from '../../contracts/workload.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Op } from '../../core/history/op.ts'
-import { checkedScript } from '../../core/plan/checked-script.ts'
+import { checkedScript, refuseAsync } from '../../core/plan/checked-script.ts'
+import { isUsersFile } from '../../core/plan/users-error.ts'
 import { overdueWarnings } from '../../core/results/overdue-steps.ts'
 import { accepts, EXITED, type Retrying, STALLED, type Stall } from '../../core/results/script-record.ts'
 import type { StepRecord } from '../../core/results/step-record.ts'
@@ -42,6 +44,7 @@ import {
   loadOf,
   nodesOfScript,
 } from './attempt-clients.ts'
+import type { AttemptFacts } from './attempt-files.ts'
 import { type ClosingReads, closingReads } from './closing-reads.ts'
 import { type HealAndReadParts, healAndRead, runPhase } from './heal-and-read.ts'
 import { noteStall } from './stall.ts'
@@ -113,12 +116,12 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
   onStep?.('the script')
   load?.start()
   const unused: UnusedSteps = new Map()
-  const script = checkedScript(() => scenario.script(context))
+  const script = scriptOf(scenario, context)
   const members = () => nodesWithClients(verbs.commands.members, system.roles)
   const look = hasReleasedSeeds(parts) ? undefined : watch && (() => watch.look(members(), conductor))
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
-  if (watch && !isScriptDone) stops.push(...(yield* noteStall({ conductor, watch, members: members(), ops })))
+  if (watch && stops.length > 0) stops.push(...(yield* noteStall({ conductor, watch, members: members(), ops })))
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()
@@ -136,8 +139,27 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
     yield* runPhase('the replicas', awaitReplicas(parts, conductor, servers, withinMs), stops)
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.
-  const warnings = [...(stops.length === 0 ? unusedWarnings(unused) : []), ...overdueWarnings(verbs.runner.log.steps)]
+  const warnings = [
+    ...(isScriptDone && stops.length === 0 ? unusedWarnings(unused) : []),
+    ...overdueWarnings(verbs.runner.log.steps),
+  ]
   return { notes, isScriptDone, conductor, closing, ...summaryOfStops(stops, warnings, closing, watch) }
+}
+
+function scriptOf(scenario: DirectedScenario, context: ScriptContext): Script {
+  refuseAsync(scenario.script)
+  return checkedScript(() => scenario.script(context))
+}
+
+/** Returns what a report needs of a user's own script: its failed assertions, and the steps whose lines it shows. */
+export function usersScriptFacts({ verbs }: ScriptConductor): Pick<AttemptFacts, 'assertions' | 'steps' | 'waits'> {
+  const { log } = verbs.runner
+  const steps = log.steps.filter(({ place }) => place !== undefined && isUsersFile(place))
+  return {
+    ...(log.assertions.size > 0 && { assertions: [...log.assertions.keys()] }),
+    ...(steps.length > 0 && { steps }),
+    ...(log.waits.length > 0 && { waits: log.waits }),
+  }
 }
 
 /** A real server does not come back by itself, so it would fail the attempt although its exit is accepted. */

@@ -11,7 +11,7 @@ import { collectEvidence, type EvidenceReader, logCopier } from '../store/eviden
 import type { RunStore } from '../store/store.ts'
 import type { Attempted } from './attempt-clients.ts'
 import { type AttemptFacts, writeAttempt } from './attempt-files.ts'
-import { runAttemptOnRuntime, watchServers } from './attempt-on-runtime.ts'
+import { runAttemptOnRuntime, usersScriptFacts, watchServers } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
 import { doubted } from './stall.ts'
 
@@ -99,6 +99,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...excused(stall),
     servers: servers.findings(store.path('nodes')),
     ...script.retrying,
+    ...usersScriptFacts(conductor),
   }
   writeAttempt(store, facts, notes)
 }

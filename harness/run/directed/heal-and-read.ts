@@ -2,6 +2,7 @@
 
 import type { Task } from '../../conductor/ask.ts'
 import type { HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
+import { StoppedByAssertion } from '../../conductor/script-verbs.ts'
 import { firstToServe } from '../../contracts/outside-steps.ts'
 import { type NoteRecorder, NotReached, type Script, type ScriptContext } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
@@ -101,7 +102,8 @@ export function* runPhase(step: string, phase: Steps<void>, stops: NotReached[])
     return true
   } catch (error) {
     if (!(error instanceof NotReached)) throw error
-    stops.push(new NotReached(`${step}: ${error.message}`, error.retrying))
+    // A failed assertion is a result of its own, and no reason for another try.
+    if (!(error instanceof StoppedByAssertion)) stops.push(new NotReached(`${step}: ${error.message}`, error.retrying))
     return false
   }
 }

@@ -12,7 +12,9 @@ import type { ScriptEvidence } from '../../contracts/script.ts'
 import { because, type Doubt, doubtsOf } from '../../core/doubts/doubt.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
+import { failedAssertion, scenarioThrew } from '../../core/plan/users-error.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import { assertionRows } from '../../core/results/assertion.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
 import type { Declared } from '../../core/results/declared.ts'
 import { SERVERS } from '../../core/results/exits.ts'
@@ -27,7 +29,7 @@ import {
 import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
-import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
+import { type CheckResult, type FailedAssertion, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
 import type { AttemptFacts } from './attempt-files.ts'
@@ -57,7 +59,7 @@ export type Judgement = Pick<
  */
 export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const { scenario, spec, details, evidence } = judged
-  const { stopped, stoppedAfterScript, triesMax, monitors = [] } = details
+  const { stopped, triesMax, monitors = [] } = details
   const checks = checksOf(judged)
   const closing = details.closing?.reads && judgeClosing(details.closing, evidence.history)
   const results = [
@@ -70,10 +72,8 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   ]
   const form = scenario.forms.find(({ name }) => name === spec.form)
   const isStopped = stopped !== undefined
-  const stated =
-    !isStopped || stoppedAfterScript === true
-      ? withDefaultFacts(statedFacts(judged), form, evidence.history, results, checks.facts.schema)
-      : []
+  const own = statedFacts(judged)
+  const stated = own.isJudged ? withDefaultFacts(own.facts, form, evidence.history, results, checks.facts.schema) : []
   const facts = stated
     .map((each) => withoutStaleness(each, closing?.staleReads ?? [], spec.weakReads === true))
     .map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
@@ -84,6 +84,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   if (!unservedIn(details.closing)) results.push(...judgeStall(details.stall, spec, evidence.history))
   const { counted = [] } = serverDoubts(judged)
   if (counted.length > 0) results.push(undecided(SERVERS, ...counted))
+  results.push(...assertionRows(own.assertions))
   const verdict = verdictOf(ofFacts, results)
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
@@ -105,19 +106,25 @@ function serverDoubts({ spec, details }: FinishedAttempt): Partial<Record<'count
   return Object.groupBy(doubts, ({ code }) => (code === EXITED && accepts(spec, EXITED) ? 'accepted' : 'counted'))
 }
 
-function statedFacts({ scenario, spec, details, evidence }: FinishedAttempt): readonly Fact[] | undefined {
+/** No fact is judged if the script stopped early, or if an assertion failed in it or among the facts. */
+type OwnFacts = {
+  readonly isJudged: boolean
+  readonly facts?: readonly Fact[] | undefined
+  readonly assertions?: readonly FailedAssertion[] | undefined
+}
+
+function statedFacts({ scenario, spec, details, evidence }: FinishedAttempt): OwnFacts {
+  const { stopped, stoppedAfterScript, assertions, story } = details
+  if (assertions !== undefined || (stopped !== undefined && !stoppedAfterScript)) return { isJudged: false, assertions }
   try {
-    return scenario.facts?.(details.story, evidence, spec.form)
+    return { isJudged: true, facts: scenario.facts?.(story, evidence, spec.form) }
   } catch (error) {
-    if (details.stopped === undefined) throw error
     // A scenario may assume that its final reads ran, so an exception after an early stop is not a bug in the scenario.
-    return [
-      fact(
-        'reached',
-        'facts-stated',
-        unknown(`the facts could not be judged after the early stop: ${messageOf(error)}`),
-      ),
-    ]
+    const why = `the facts could not be judged after the early stop: ${messageOf(error)}`
+    if (stopped !== undefined) return { isJudged: true, facts: [fact('reached', 'facts-stated', unknown(why))] }
+    const assertion = failedAssertion(error, evidence.history.columns.time.at(-1) ?? 0)
+    if (assertion === undefined) throw scenarioThrew(error)
+    return { isJudged: false, assertions: [assertion] }
   }
 }
 
@@ -165,6 +172,8 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(notChecked.length > 0 && { notChecked }),
     facts,
     story: notes,
+    ...(details.steps && { steps: details.steps }),
+    ...(details.waits && { waits: details.waits }),
     results,
     ...(hasAnomaly && { confirmation: { twin: rechecksOf(judged, results) } }),
     ...(details.terms && { terms: details.terms }),
@@ -228,7 +237,7 @@ function statedSequence(
   { scenario, spec, details }: FinishedAttempt,
   parts: SequenceParts,
 ): { sequence?: Sequence | undefined; problem?: string } {
-  if (details.stopped !== undefined && !details.stoppedAfterScript) return {}
+  if (details.assertions !== undefined || (details.stopped !== undefined && !details.stoppedAfterScript)) return {}
   try {
     const steps = scenario.sequence?.(parts.notes, parts.evidence, spec.form)
     return { sequence: steps === undefined ? sequenceOfScenes(parts) : sequenceOf(steps, parts) }

@@ -16,7 +16,7 @@ import { storeEvidence } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
 import { type Attempted, hasReleasedSeeds } from './attempt-clients.ts'
 import { writeAttempt, writeSpec } from './attempt-files.ts'
-import { type AttemptParts, runAttemptOnRuntime, watchServers } from './attempt-on-runtime.ts'
+import { type AttemptParts, runAttemptOnRuntime, usersScriptFacts, watchServers } from './attempt-on-runtime.ts'
 import { type FinishedAttempt, type Judgement, judgeAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
@@ -97,6 +97,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
       ...(stall && { stall }),
       servers: servers.findings(),
       ...script.retrying,
+      ...usersScriptFacts(conductor),
       story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },

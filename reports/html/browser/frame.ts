@@ -81,7 +81,8 @@ export function drawWholeRun({ context, run, view, layout, x, colour }: Pen): vo
     context.fillRect(Math.min(right - 4, along(view.fromNs)), 2, Math.max(4, along(view.toNs) - along(view.fromNs)), 4)
   context.fillStyle = colour('--witness')
   const top = panels.at(-1)?.top ?? 0
-  for (const { atNs } of run.witnesses) {
+  let free = 0
+  for (const { atNs, label } of run.witnesses) {
     const at = x(atNs)
     if (at < left - 1 || at > right + 1) continue
     context.beginPath()
@@ -89,6 +90,13 @@ export function drawWholeRun({ context, run, view, layout, x, colour }: Pen): vo
     context.lineTo(at + 4, top - 4)
     context.lineTo(at, top + 3)
     context.fill()
+    if (label === undefined) continue
+    context.fillRect(at - 0.75, 8, 1.5, layout.bottom - 8)
+    const { width } = context.measureText(label)
+    const place = Math.max(0, at + 7 + width > right ? at - 7 - width : at + 7)
+    if (place < free) continue
+    context.fillText(label, place, top - 7)
+    free = place + width + 6
   }
 }
 

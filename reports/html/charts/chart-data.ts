@@ -2,7 +2,9 @@
  * Collects the data of the zoomable charts in one value, which the page carries as JSON. Its size is bounded for a run
  * of any length. The binned figures are exact, and the points are thinned where there are too many to tell apart.
  */
+
 import type { History } from '../../../harness/core/history/history.ts'
+import { assertionPlace } from '../../../harness/core/results/assertion.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { instancesOf } from '../../../harness/core/service.ts'
 import type { FaultView } from '../../fault-view.ts'
@@ -57,8 +59,8 @@ export type ChartData = {
     readonly toNs: number
   }[]
   readonly phases: readonly { readonly name: string; readonly atNs: number }[]
-  /** The time at which the witness of each anomaly ends. */
-  readonly witnesses: readonly { readonly name: string; readonly atNs: number }[]
+  /** The time at which the witness of each anomaly ends. A failed assertion has no witness, so its mark has a label. */
+  readonly witnesses: readonly { readonly name: string; readonly atNs: number; readonly label?: string }[]
   readonly leaders: readonly LeaderLane[]
   readonly clocks: readonly ClockLine[]
 }
@@ -163,11 +165,14 @@ function tintsOf(bands: ChartData['bands']): ChartData['tints'] {
 
 function witnessesOf(record: RunRecord, history: History): ChartData['witnesses'] {
   return distinctAnomalies(record)
-    .filter(({ anomaly }) => anomaly.ops.length > 0)
+    .filter(({ anomaly }) => anomaly.ops.length > 0 || anomaly.assertion !== undefined)
     .slice(0, MOST_WITNESSES)
     .flatMap(({ anomaly }) => {
       const atNs = hasTimes(history) ? caughtAt(history, anomaly) : axisTime(history)(anomaly.ops.at(-1) ?? 0)
-      return atNs === undefined ? [] : [{ name: shortened(anomaly.name, 40), atNs }]
+      const label = anomaly.assertion && {
+        label: shortened(`assertion failed, ${assertionPlace(anomaly.assertion)}`, 60),
+      }
+      return atNs === undefined ? [] : [{ name: shortened(anomaly.name, 40), atNs, ...label }]
     })
 }
 

@@ -13,6 +13,7 @@ import { excusedRows } from '../../exit-sentences.ts'
 import { asSentence, counted, dateText, seconds, value } from '../../format.ts'
 import { guessText } from '../../guarantee-cases.ts'
 import type { StepLines } from '../../log-window.ts'
+import type { PlanSource } from '../../plan-sources.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
@@ -20,6 +21,7 @@ import { htmlDocument } from '../document.ts'
 import { INSIDE_STYLE } from '../inside/inside-style.ts'
 import { termSection } from '../inside/terms.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
+import { SOURCE_STYLE, sourceTables } from '../plan-source.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
 import { settingsSection } from '../settings.ts'
 import { STYLE } from '../style.ts'
@@ -53,15 +55,29 @@ const SCRIPT_STYLE = constantMarkup(`
 .proofs { padding-left: 18px; margin-top: 4px; font-size: 13px; }
 `)
 
-export function scriptReport(record: ScriptRecord, history: History, logs: readonly StepLines[] = []): string {
+export function scriptReport(
+  record: ScriptRecord,
+  history: History,
+  logs: readonly StepLines[] = [],
+  sources: readonly PlanSource[] = [],
+): string {
   // Steps that are drawn from the Raft logs have no times, so only the section of all lines has theirs.
   const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
   const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, record.plan, history, true))
+  const source =
+    sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({
     title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
     brand: ['directed scenario', `${record.plan.scenario} · ${dateText(record.startedAt)}`],
-    styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, SCRIPT_STYLE, ...(record.terms ? [INSIDE_STYLE] : [])],
-    main: html`${scriptBanner(record, history, underSteps)}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
+    styles: [
+      STYLE,
+      RAFT_STYLE,
+      STEPPER_STYLE,
+      SCRIPT_STYLE,
+      ...(record.terms ? [INSIDE_STYLE] : []),
+      ...(sources.length === 0 ? [] : [SOURCE_STYLE]),
+    ],
+    main: html`${scriptBanner(record, history, underSteps)}${source}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
 ${factSection(record)}
 ${record.sequence === undefined && scriptLogs(record)}
 ${scriptMessages(record, history)}

@@ -2,6 +2,8 @@
 
 import { CHECKERS_FACT, concludeFacts, type ScenarioOutcome } from '../../../harness/core/fact.ts'
 import type { History } from '../../../harness/core/history/history.ts'
+import { areOnlyAssertions } from '../../../harness/core/results/assertion.ts'
+import { kindsOf } from '../../../harness/core/results/expectation.ts'
 import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
@@ -42,6 +44,9 @@ const REFUTED_SHOWN = 4
 /** Returns the banner's title and explanation. A violation that a checker found overrides the scenario's own passing assertions. */
 function headlineOf(record: ScriptRecord): readonly [headline: string, meaning: string] {
   const { outcome, verdict, facts, violations = [] } = record
+  const anomalies = record.results.flatMap((result) => result.anomalies)
+  if (areOnlyAssertions(anomalies.map(({ name }) => name)))
+    return [clipped(anomalies[0]?.headline ?? '', 300), 'The scenario stopped there. The checkers found no violation.']
   const finding = leadFinding(record)
   if (finding !== undefined)
     return [
@@ -137,6 +142,8 @@ function explanation(record: ScriptRecord): Markup {
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')
+  // No setting is blamed for an assertion, whose meaning only the user knows.
+  const isViolated = verdict === 'invalid' && !areOnlyAssertions(kindsOf(record))
   const next = safeSettingsStep(blamedRows(plan, undefined, record.declared))
   const sequence = html`<ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol>`
   const namesEntry = steps.length === 0 && record.sequence === undefined && T !== undefined && i !== undefined
@@ -146,8 +153,8 @@ function explanation(record: ScriptRecord): Markup {
     NEWLINE,
     steps.length > 0 && definition('Sequence', sequence),
     found.length > 0 && definition('Found', found),
-    verdict === 'invalid' && why !== '' && definition('Why', why),
-    verdict === 'invalid' && next !== undefined && definition('Next', next),
+    isViolated && why !== '' && definition('Why', why),
+    isViolated && next !== undefined && definition('Next', next),
     guess !== undefined && definition('Hint', guess),
     evidence !== undefined && definition('Evidence', capitalized(evidence)),
     namesEntry && definition('The entry', `(${T}, ${i}): the entry of term ${T} at index ${i}`),

@@ -71,6 +71,16 @@ describe('ordeal new', () => {
     expect(stdout).toContain(test)
   })
 
+  it('generates a plan in TypeScript that type-checks, with a test that passes', async () => {
+    const folder = temporaryFolder()
+    installFromHere(folder)
+    const { stdout: files, stderr: advice } = await newIn(folder, 'plan', 'mine.ts')
+    expect([files, advice]).toEqual(['mine.ts\nmine.test.ts\n', expect.stringContaining('--nemesis ./mine.ts')])
+    expect(typeErrors([{ page: '', file: 'mine.ts', code: readFileSync(join(folder, 'mine.ts'), 'utf8') }])).toBe('')
+    const { status, stdout, stderr } = testsIn(folder)
+    expect(status, stdout + stderr).toBe(0)
+  })
+
   it.each([
     ['the config', "export default { plugins: ['./mine.ts'] }", ''],
     ['its option plugin', undefined, "plugin: ['./mine.ts'],"],

@@ -94,7 +94,8 @@ describe('a TypeScript plan', () => {
     ["'kill' needs nodes", (t) => t.kill()],
     ['must be an object', (t) => t.kill('n1', '3s')],
     ['a verb stands where nodes belong', (t) => t.kill(t.choose('one'))],
-    ['returned no steps', async () => {}],
+    ['returned no steps', () => {}],
+    ['cannot be `async`', async () => {}],
     ["the step 'kill n1' is never executed", (t) => t.on('exit', () => void t.kill('n1'))],
     [
       "the step 'kill n1' is never executed",

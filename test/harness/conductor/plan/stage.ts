@@ -72,7 +72,9 @@ export async function staged(steps, options = {}) {
     const error = await failed.promise
     if (error !== undefined) throw error
     const atEnd = done.slice(inMain.length).map((line) => line.replace(/^\d+ /, ''))
-    return { done: inMain, atEnd, recorded, steps: runner.log.steps, ...runner.log.result(), endMs: runner.endNs / 1e6 }
+    const { log, endNs } = runner
+    const assertions = [...log.assertions.keys()]
+    return { done: inMain, atEnd, recorded, steps: log.steps, assertions, ...log.result(), endMs: endNs / 1e6 }
   } finally {
     vi.useRealTimers()
   }
