@@ -30,9 +30,12 @@ export function hasMissedWrite({ model }: HistoryModel, { operations }: KeyHisto
 }
 
 /** Decides a key if that needs no search. This takes about as long as reading the key, so no budget applies. */
-export function withoutSearch({ model }: HistoryModel, { operations }: KeyHistory): CheckOutcome | undefined {
-  const isEasy =
-    findLoss(model, operations) !== undefined || (model.decide?.(operations).type ?? 'declined') !== 'declined'
+export function withoutSearch({ model, effect }: HistoryModel, { operations }: KeyHistory): CheckOutcome | undefined {
+  const loss = findLoss(model, operations)
+  // The explanation of a long collection needs only the loss, and the legal order before it would cost a copy of each state.
+  if (loss !== undefined && effect === undefined && operations.length > SHRUNK_MAX)
+    return { type: 'violation', failed: loss.read, deepest: [], deepestState: '', steps: operations.length }
+  const isEasy = loss !== undefined || (model.decide?.(operations).type ?? 'declined') !== 'declined'
   return isEasy ? checkOperations(model, operations, { steps: operations.length + FIRST_TURN_STEPS }) : undefined
 }
 

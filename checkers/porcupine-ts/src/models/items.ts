@@ -32,6 +32,19 @@ export function sorted(items: readonly string[]): Items {
     .join('')
 }
 
+/** Returns the offset of the first of the sorted items that is not less than `text`. It bisects the string without splitting it. */
+export function placeAmongSorted(items: Items, text: string): number {
+  let low = 0
+  let high = items.length
+  while (low < high) {
+    const end = items.indexOf('\n', (low + high) >>> 1)
+    const start = items.lastIndexOf('\n', end - 1) + 1
+    if (items.slice(start, end) < text) low = end + 1
+    else high = start
+  }
+  return low
+}
+
 export function withoutFirst(items: Items): Items {
   return items.slice(items.indexOf('\n') + 1)
 }

@@ -10,7 +10,7 @@
  */
 import { decideSet } from '../deciders/set.ts'
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
-import { describeItems, type Items, listOf, sorted } from './items.ts'
+import { describeItems, type Items, item, listOf, placeAmongSorted, sorted } from './items.ts'
 import type { Scalar } from './register.ts'
 
 export type SetInput =
@@ -25,9 +25,10 @@ export const set: Model<Items, SetInput, SetOutput> = {
   init: '',
   step(state, input, output) {
     if (input.f === 'read') return output === undefined || elementsOf(output) === state ? state : ILLEGAL
-    const element = JSON.stringify(input.value)
-    const others = listOf(state).filter((one) => one !== element)
-    return sorted(input.f === 'add' ? [...others, element] : others)
+    const element = item(input.value)
+    const at = placeAmongSorted(state, JSON.stringify(input.value))
+    const rest = state.slice(state.startsWith(element, at) ? at + element.length : at)
+    return state.slice(0, at) + (input.f === 'add' ? element : '') + rest
   },
   isReadOnly: (input) => input.f === 'read',
   contents: {
