@@ -104,7 +104,12 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\bconsole\.\w+\(|\bprocess\.std(out|err)\.write\(/,
     but: ['harness/cli/terminal/output.ts', 'harness/vitest/test-run.ts'],
   },
-  { what: 'promises in simulated code', pattern: /\basync\b|\bawait [\w(]|\bPromise\b/, but: [] },
+  {
+    what: 'promises in simulated code',
+    pattern: /\basync\b|\bawait [\w(]|\bPromise\b/,
+    // These files wait for nothing. They recognise a user's asynchronous function in order to refuse it, and its frames on a stack.
+    but: ['harness/core/plan/checked-script.ts', 'harness/core/plan/users-error.ts'],
+  },
 ]
 
 /** The folders of the simulated systems. No exception to a ban applies to them, although they lie in systems/. */
@@ -126,7 +131,7 @@ function isIn(places: readonly string[], path: string): boolean {
 
 function offenders(ban: (typeof BANS)[number]): readonly string[] {
   const inScope = ban.what.startsWith('promises')
-    ? (path: string) => isIn(SIMULATED, path)
+    ? (path: string) => isIn(SIMULATED, path) && !isIn(ban.but, path)
     : (path: string) => isIn(SIMULATED_SYSTEMS, path) || !isIn(ban.but, path)
   return sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
     .filter(({ path }) => inScope(path))

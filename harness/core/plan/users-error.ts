@@ -1,5 +1,6 @@
 /** Recognises what the code of a user's plan or scenario throws: a failed assertion, or another error with its place. */
 import { isError } from '../built-ins.ts'
+import { packageFile } from '../entry-points.ts'
 import { HarnessError, messageOf, PluginError } from '../errors.ts'
 import type { FailedAssertion } from '../verdict.ts'
 import { firstPlaceIn } from './caller.ts'
@@ -7,9 +8,8 @@ import type { FileLine } from './step.ts'
 import { placeText } from './text.ts'
 
 /** The folders of ordeal's own code, in a clone and in an installed package. */
-const OWN_FOLDERS = ['harness', 'nemesis', 'systems', 'checkers', 'dist'].map(
-  (folder) =>
-    `${decodeURIComponent(new URL(import.meta.url).pathname).replace(/(.*)\/(harness|dist)\/.*/, '$1')}/${folder}/`,
+const OWN_FOLDERS = ['harness', 'nemesis', 'systems', 'checkers', 'dist'].map((folder) =>
+  decodeURIComponent(packageFile(`${folder}/`).pathname),
 )
 const MESSAGE_MAX = 1_000
 // biome-ignore lint/suspicious/noControlCharactersInRegex: Assertion libraries colour their diffs with these codes.
