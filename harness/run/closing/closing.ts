@@ -163,7 +163,7 @@ export class ClosingPhase {
   conclude(): { record: ClosingRecord; results: readonly CheckResult[]; notChecked: readonly string[] } {
     const silence = this.#served && this.#reads.silence(this.#recovery.readers.demand)
     const failure = silence?.code === 'not-recovered' ? silence : (this.#failure ?? silence)
-    const doubts = [failure, this.#reads.doubt, this.epilogue?.doubt, this.#recovery.untested].filter(
+    const doubts = [failure, this.#reads.doubt, ...(this.epilogue?.doubts ?? []), this.#recovery.untested].filter(
       (doubt) => doubt !== undefined,
     )
     const { warning } = this.#latencies

@@ -7,6 +7,7 @@ import type { Generator } from '../../contracts/generator.ts'
 import type { WorkloadClosing } from '../../contracts/workload.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
 import { type ClientOp, isFaultChange, type Op } from '../../core/history/op.ts'
+import { outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { nodesLedBy } from '../../core/roles.ts'
 import { sleep } from '../../generator/sleep.ts'
@@ -44,6 +45,8 @@ export class Epilogue {
   readonly #writes: FreshWrites
   readonly #oldKeys: OldKeys
   readonly #turns: LeaderTurns | undefined
+  /** The keys that a write of unknown outcome may still change. */
+  readonly #unsettled = new Set<string | undefined>()
   #hasBegun = false
   #hadFaults = false
 
@@ -67,7 +70,11 @@ export class Epilogue {
     if (this.#hasBegun) {
       this.#writes.note(op)
       this.#turns?.note(op)
-    } else this.#oldKeys.note(op)
+      return
+    }
+    this.#oldKeys.note(op)
+    if (op.type === 'info' && outageKindOf(op, { functions: this.#subject.workload.schema }) === 'write')
+      this.#unsettled.add(op.key)
   }
 
   /** Says what the epilogue waits for, for the status line. */
@@ -82,12 +89,12 @@ export class Epilogue {
     return this.#turns?.task
   }
 
-  get doubt(): Doubt | undefined {
-    return this.#oldKeys.doubt
+  get doubts(): readonly (Doubt | undefined)[] {
+    return [this.#turns?.doubt, this.#oldKeys.doubt]
   }
 
   get notChecked(): readonly string[] {
-    return [...(this.#turns?.notChecked ?? []), this.#oldKeys.notChecked ?? []].flat()
+    return [...(this.#turns?.notChecked ?? []), ...this.#oldKeys.notChecked]
   }
 
   *run(finalReads: () => Generator): Stages {
@@ -101,7 +108,8 @@ export class Epilogue {
     }
     const writers = called.slice(0, scenario.concurrency).filter((node) => system?.onlyReads?.(node) !== true)
     const workers = writers.map((node) => called.indexOf(node))
-    yield* this.#oldKeys.writeAgain({ workers, rate: scenario.rate, patienceNs }, yield sleep(0))
+    const uncalled = system?.followsLeader ? [] : called.slice(scenario.concurrency)
+    yield* this.#oldKeys.writeAgain({ workers, uncalled, rate: scenario.rate, patienceNs }, yield sleep(0))
   }
 
   get #obstacleToTurns(): string | undefined {
@@ -121,7 +129,8 @@ export class Epilogue {
       votersWith: (leader = called[0] as string) => nodesLedBy(nodes, scenario.roles, leader),
       // A client that follows the leader finds it from any worker, and so does one that calls a gateway.
       workersAt: (node) =>
-        workers.includes(called.indexOf(node)) && !system?.followsLeader ? [called.indexOf(node)] : workers,
+        called.includes(node) && !system?.followsLeader ? workers.filter((worker) => called[worker] === node) : workers,
+      isSettled: (key) => !this.#unsettled.has(key),
       mayBeLate: (read) => (readsMayBeOld ?? asksOnlyDurability) === true && differs(read),
       *leader() {
         const reported = newestLeader(terms?.() ?? [])

@@ -13,6 +13,7 @@
 import { separate } from '../../../nemesis/families/grudge.ts'
 import type { Task } from '../../conductor/ask.ts'
 import type { Generator } from '../../contracts/generator.ts'
+import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import type { ClientOp, PhaseOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { WITHIN_NS } from '../../core/plan/step.ts'
@@ -28,12 +29,14 @@ const PAUSE_NS = { afterWrite: 50_000_000, afterReads: 1_000_000_000 }
 export type TurnParts = {
   /** Returns the nodes that elect this one, itself included. */
   votersWith(leader: string | undefined): readonly string[]
-  /** Returns the workers through which this node may be reached, the best first. */
+  /** Returns the workers through which this node may be reached, the best first. A node without any gets no turn. */
   workersAt(node: string): readonly number[]
   /** Returns the leader. It is `isGuessed` if ordeal can only infer it, which is unreliable between two nodes. */
   leader(): Task<{ readonly leader: string | undefined; readonly isGuessed: boolean }>
   /** Returns true if this answer may come from a correct replica that is still catching up. */
   mayBeLate(read: ClientOp): boolean
+  /** Returns true if no write of unknown outcome can still change this key. */
+  isSettled(key: string): boolean
   readonly patienceNs: number
 }
 
@@ -44,6 +47,7 @@ export class LeaderTurns {
   node: string | undefined
   /** The task that the nemesis runs next. */
   task: Task | undefined
+  doubt: Doubt | undefined
   readonly notChecked: string[] = []
   readonly #parts: TurnParts
   readonly #writes: FreshWrites
@@ -61,7 +65,9 @@ export class LeaderTurns {
 
   /** The caller passes each completion of the epilogue. */
   note(op: ClientOp): void {
-    this.#reads?.set(op.key, { type: op.type, mayBeLate: op.type === 'ok' && this.#parts.mayBeLate(op) })
+    // A read that fails does not end the wait, or the stale answer before it would count as a loss.
+    const mayBeLate = op.type === 'ok' ? this.#parts.mayBeLate(op) : this.#reads?.get(op.key)?.mayBeLate === true
+    this.#reads?.set(op.key, { type: op.type, mayBeLate })
   }
 
   /** `finalReads` returns the final generator, with all that it has learnt so far. */
@@ -73,18 +79,25 @@ export class LeaderTurns {
       this.notChecked.push("Ordeal did not read each replica's own state, because that needs an odd number of voters.")
       return
     }
-    for (const due = new Set(this.#voters); due.size > 0; due.delete(this.node)) {
+    // If followers refuse requests, a leader that nobody calls would leave the cluster unable to serve.
+    const uncalled = this.#voters.filter((node) => this.#parts.workersAt(node).length === 0)
+    for (const node of uncalled) this.#giveUp(node, '--concurrency leaves it without a client')
+    for (const due = new Set(this.#voters).difference(new Set(uncalled)); due.size > 0; due.delete(this.node)) {
       const easy = [leader ?? '', ...(this.#cut?.side ?? [])]
       this.node = [...easy, ...due].find((node) => due.has(node)) as string
       const obstacle = (yield* this.#elect(this.node, leader)) ?? (yield* this.#read(this.node, finalReads))
       if (obstacle === undefined) leader = this.node
       else {
-        this.notChecked.push(`Ordeal did not read the state of ${this.node}'s own replica, because ${obstacle}.`)
+        this.#giveUp(this.node, obstacle)
         yield* this.#asNemesis(this.#heal())
       }
     }
     yield* this.#asNemesis(this.#heal())
     this.node = undefined
+  }
+
+  #giveUp(node: string, obstacle: string): void {
+    this.notChecked.push(`Ordeal did not read the state of ${node}'s own replica, because ${obstacle}.`)
   }
 
   /** Returns why the node does not lead, or undefined if it does. */
@@ -106,9 +119,10 @@ export class LeaderTurns {
     if (!(yield* this.#asNemesis(this.#cutOff(side)))) return `a cut around ${listed(side)} was not confirmed`
     const callers = losers.length > 0 ? side.slice(0, 1) : side
     const workers = [...new Set(callers.flatMap((node) => this.#parts.workersAt(node)))]
-    const key = this.#writes.unusedKey()
     const untilNs = (yield sleep(0)) + withinNs
     for (let tries = 0; ; tries++) {
+      // Each try has its own key, because a lock that an earlier try has taken would be refused without a commit.
+      const key = this.#writes.unusedKey()
       const { isServed, nowNs } = yield* this.#writes.send(key, workers[tries % workers.length] as number)
       const named = isServed && losers.length > 0 ? yield* this.#asNemesis(this.#parts.leader()) : undefined
       const rival = losers.find((loser) => loser === named?.leader && !named.isGuessed)
@@ -133,7 +147,14 @@ export class LeaderTurns {
     do yield onWorkers((worker) => worker === reader, finalReads().update(healed))
     while (reads.values().some(({ mayBeLate }) => mayBeLate) && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
     this.#reads = undefined
-    yield mark({ phase: 'epilogue' })
+    const waited = `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s`
+    // Checkers of stale reads ask only for losses, but a replica must agree with the others in the end, as in the final reads.
+    for (const [key = '', { type, mayBeLate }] of reads)
+      if (type === 'ok' && mayBeLate && this.#parts.isSettled(key))
+        this.doubt ??= because(
+          'replica-behind',
+          `as the leader, ${node} still differed from the final reads on '${key}' after ${waited}`,
+        )
     return reads.values().every(({ type }) => type === 'ok') ? undefined : 'some reads failed while it led'
   }
 

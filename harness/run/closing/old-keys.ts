@@ -6,7 +6,8 @@ import type { Workload } from '../../contracts/workload.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { keysWrittenBy } from '../../core/history/keys-of-op.ts'
 import type { ClientOp } from '../../core/history/op.ts'
-import { hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
+import { listed } from '../../core/listed.ts'
+import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
 import { sleep } from '../../generator/sleep.ts'
 import type { FreshWrites } from './fresh-writes.ts'
 import type { Stages } from './stages.ts'
@@ -19,6 +20,8 @@ const PAUSE_NS = 500_000_000
 export type OldKeyLimits = {
   /** One worker for each node that may take writes. */
   readonly workers: readonly number[]
+  /** The nodes that have no worker. */
+  readonly uncalled: readonly string[]
   /** The run's operations per second. */
   readonly rate: number
   readonly patienceNs: number
@@ -26,11 +29,13 @@ export type OldKeyLimits = {
 
 export class OldKeys {
   doubt: Doubt | undefined
-  notChecked: string | undefined
+  readonly notChecked: string[] = []
   readonly #schema: Workload['schema']
   readonly #writes: FreshWrites
   readonly #keys = { served: new Set<string>(), failed: new Set<string>() }
   readonly #servedFunctions = new Set<string>()
+  /** The functions for which the client has reported a refusal by design as an answer. */
+  readonly #refusedFunctions = new Set<string>()
 
   constructor({ schema }: Workload, writes: FreshWrites) {
     this.#schema = schema
@@ -42,6 +47,7 @@ export class OldKeys {
     if (outageKindOf(op, { functions: this.#schema }) !== 'write') return
     const outcome = hasSucceeded(op) ? 'served' : 'failed'
     if (outcome === 'served') this.#servedFunctions.add(op.f)
+    if (op.type === 'ok' && changedNothing(op, { functions: this.#schema })) this.#refusedFunctions.add(op.f)
     const keys = this.#keys[outcome]
     for (const key of keysWrittenBy(op)) {
       this.#keys.served.delete(key)
@@ -60,22 +66,36 @@ export class OldKeys {
     let nowNs = beganNs
     for (const [done, key] of keys.entries()) {
       if (nowNs >= beganNs + limits.patienceNs) {
-        this.notChecked = `Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`
+        this.notChecked.push(`Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`)
         return
       }
       nowNs = yield* this.#untilTaken(key, workers, limits, nowNs)
-      if (this.doubt !== undefined) return
+      if (this.doubt !== undefined || this.notChecked.length > 0) return
     }
   }
 
+  /** A client may report a lock that is taken as a failure, since the write had no effect. Then a failure proves nothing. */
+  get #mayFailByDesign(): boolean {
+    const { f } = this.#writes
+    return this.#schema[f]?.unchanged !== undefined && !this.#refusedFunctions.has(f)
+  }
+
   /** A worker whose node refuses moves to the end of `workers`, so that the next key begins with one that serves. */
-  *#untilTaken(key: string, workers: number[], { rate, patienceNs }: OldKeyLimits, beganNs: number): Stages<number> {
+  *#untilTaken(key: string, workers: number[], limits: OldKeyLimits, beganNs: number): Stages<number> {
+    const { uncalled, rate, patienceNs } = limits
     for (let tries = 1, sentNs = beganNs; ; tries++) {
       const { isServed, lastError, nowNs } = yield* this.#writes.send(key, workers[0] as number)
       const isRefusedByAll = !isServed && tries % workers.length === 0
+      if (isRefusedByAll && this.#mayFailByDesign) {
+        const why = `the client may report a refused '${this.#writes.f}' as a failure`
+        this.notChecked.push(`Ordeal cannot tell whether the old key '${key}' is stuck, because ${why}.`)
+        return nowNs
+      }
       if (isRefusedByAll && nowNs >= beganNs + patienceNs) {
         const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
-        const sentence = `no node took a write to the old key '${key}' in ${span} at the end`
+        const unasked =
+          uncalled.length > 0 ? `, although --concurrency leaves ${listed(uncalled)} without a client` : ''
+        const sentence = `no node took a write to the old key '${key}' in ${span} at the end${unasked}`
         this.doubt = { ...because('not-recovered', sentence), ...(lastError && { lastError }) }
         return nowNs
       }

@@ -17,7 +17,7 @@ import type { BandColour } from '../lanes.ts'
 import { type ClockLine, clockOffsets } from './clock-offsets.ts'
 import { type Cloud, cloudOf } from './cloud.ts'
 import { LATENCY_DECADES } from './encoding.ts'
-import { type LeaderLane, leaderLanes } from './leader-spans.ts'
+import { type LeaderLane, leaderLanes, withTurns } from './leader-spans.ts'
 import { type Level, levelsOf } from './levels.ts'
 import { axisTime, hasTimes } from './times.ts'
 
@@ -80,6 +80,7 @@ export function chartData(
     const own = faults.filter(({ summary }) => summary.nodes.includes(name))
     return bandsOf(own, names).map((band) => ({ ...band, row: lanes.faultRows.length + i }))
   })
+  const led = { ...record, leaders: withTurns(record.leaders, history) }
   return {
     endNs,
     hasTimes: hasTimes(history),
@@ -92,7 +93,7 @@ export function chartData(
     bands: [...lanes.bands, ...ofInstances],
     phases: phasesOf(history).map(({ name, atNs }) => ({ name: shortened(name, 12), atNs })),
     witnesses: witnessesOf(record, history),
-    leaders: leaderLanes(record, nodesCalled(record, history), record.durationNs).map(({ node, spans }) => ({
+    leaders: leaderLanes(led, nodesCalled(record, history), record.durationNs).map(({ node, spans }) => ({
       node: shortened(node, 14),
       spans,
     })),

@@ -3,6 +3,8 @@
  * otherwise the answers to the periodic leader queries.
  */
 
+import { phaseMarks } from '../../../harness/core/history/before-closing.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { faultViews, fromItsBeginning } from '../../fault-view.ts'
 import { TERM_COLOURS } from '../raft/raft-style.ts'
@@ -28,6 +30,15 @@ export function leaderLanes(record: RunRecord, nodes: readonly string[], endNs: 
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .slice(0, MOST_NODES)
     .map((node) => ({ node, spans: (spansOf.get(node) ?? []).slice(0, MOST_SPANS) }))
+}
+
+/** Adds the nodes that ordeal made the leader at the end of the run. The record omits them, because they are no failovers. */
+export function withTurns(leaders: RunRecord['leaders'], history: History): NonNullable<RunRecord['leaders']> {
+  const all = [...(leaders ?? [])]
+  for (const { time, value } of phaseMarks(history))
+    if (value.leader !== undefined && value.leader !== all.at(-1)?.leader)
+      all.push({ timeNs: time, leader: value.leader })
+  return all
 }
 
 type Spans = Map<string, LeaderSpan[]>

@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { phaseMarks } from '../../../../harness/core/history/before-closing.ts'
+import { phaseMarks, shownHistory } from '../../../../harness/core/history/before-closing.ts'
 import { run } from '../../../../harness/index.ts'
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
+import { chartData } from '../../../../reports/html/charts/chart-data.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 import { opaque } from '../../../support/sick-store/raft-kv.ts'
 
@@ -22,6 +23,7 @@ async function runOn(damage, options, changes) {
   return {
     record,
     directory,
+    history: shownHistory(history, record.results),
     verdict: record.verdict,
     leaders: phaseMarks(history).flatMap(({ value }) => value.leader ?? []),
     anomalies: record.results.flatMap(({ anomalies }) => anomalies),
@@ -34,6 +36,22 @@ const onFirstKey = (change) => (request, answer, ledMs) =>
 const inTransactions = (change) => (_, statements) =>
   statements.map(([f, key, value]) => [f, key, f === 'r' && key < 10 && value !== null ? change(value) : value])
 const forgets = onFirstKey(() => [0, null])
+const STALE = { workload: 'set', settings: { reads: 'serializable' } }
+
+/** Returns the changes to a store by which `rewrite` may replace each of its answers. It also gets whether the node leads. */
+function answering(rewrite) {
+  const { step: inner } = opaque('inner')
+  const rewritten = (effect, { role }) =>
+    effect.type === 'reply'
+      ? { ...effect, completion: rewrite(effect.completion, role.type === 'leader') ?? effect.completion }
+      : effect
+  return {
+    step(before, event, context) {
+      const { state, effects } = inner(before, event, context)
+      return { state, effects: effects.map((effect) => rewritten(effect, state)) }
+    },
+  }
+}
 
 describe('a correct store', () => {
   it.each(['register', 'set', 'fenced-lock', 'append', 'rw-register', 'bank', 'long-fork'])(
@@ -47,6 +65,21 @@ describe('a correct store', () => {
   it('has a turn for each of five nodes', async () => {
     const { verdict, leaders } = await runOn(undefined, { nodes: 5 })
     expect([verdict, leaders.toSorted()]).toEqual(['valid', ['n1', 'n2', 'n3', 'n4', 'n5']])
+  })
+
+  it('keeps a leader that a client calls, if followers refuse and some node has no client', async () => {
+    const refusing = answering(({ value }, leads) => (leads ? undefined : { ...FAILS, type: 'info', value }))
+    const { verdict, leaders, notChecked } = await runOn(undefined, { concurrency: 1, seed: 2 }, refusing)
+    expect([verdict, leaders]).toEqual(['valid', ['n1']])
+    expect(notChecked).toEqual(['n2', 'n3'].map((node) => expect.stringMatching(`${node}'s own .* --concurrency`)))
+  })
+
+  it('is valid if its client reports a lock that is taken as a failure', async () => {
+    const failing = answering(({ value }) => (value?.applied === false ? FAILS : undefined))
+    const options = { workload: 'fenced-lock', deadline: '300ms' }
+    const { verdict, leaders, record } = await runOn(undefined, options, failing)
+    expect([verdict, leaders.length]).toEqual(['valid', 3])
+    expect(record.notChecked).toContainEqual(expect.stringMatching(/cannot tell whether the old key 'k\d+' is stuck/))
   })
 
   it('has the same history, leaders and outages as without the turns', async () => {
@@ -89,10 +122,32 @@ describe('a follower that never led during the faults', () => {
   })
 
   it('gets time to catch up if reads may be stale', async () => {
-    const options = { workload: 'set', settings: { reads: 'serializable' } }
     const lateFor = (ms) => onFirstKey(([revision, items], ledMs) => [revision, items.slice(ledMs < ms ? 1 : 0)])
-    expect(await runOn(lateFor(4_000), options)).toMatchObject({ anomalies: [], notChecked: [] })
-    expect((await runOn(lateFor(Infinity), options)).anomalies).toMatchObject([{ name: 'lost-element' }])
+    expect(await runOn(lateFor(4_000), STALE)).toMatchObject({ anomalies: [], notChecked: [] })
+    expect((await runOn(lateFor(Infinity), STALE)).anomalies).toMatchObject([{ name: 'lost-element' }])
+  })
+
+  it('keeps that time if some of its reads fail meanwhile', async () => {
+    const late = onFirstKey(([revision, items], ledMs) =>
+      ledMs > 500 && ledMs < 3_000 ? FAILS : [revision, items.slice(ledMs < 4_000 ? 1 : 0)],
+    )
+    expect(await runOn(late, STALE)).toMatchObject({ anomalies: [], notChecked: [] })
+  })
+
+  it('must agree with the final reads in the end, even where the checkers ask only for losses', async () => {
+    const differs = onFirstKey(([revision, items]) => [revision + 1_000, items])
+    const reasonsWith = async (options) => (await runOn(differs, { ...STALE, ...options })).record.reasons.join()
+    expect(await reasonsWith({})).toContain("n3 still differed from the final reads on 'k0'")
+    // The writes that wait for the paused node have unknown outcomes, so they may commit after the final reads.
+    expect(await reasonsWith({ nemesis: '{at: 0s, pause: n3, for: 2s}', deadline: '300ms' })).not.toContain('differed')
+  })
+
+  it('is drawn as the leader while it gives the wrong answer', async () => {
+    const { record, history } = await runOn(forgets)
+    const { leaders, witnesses } = chartData(record, history, [], () => 0, record.durationNs)
+    const { atNs } = witnesses[0]
+    const leading = leaders.filter(({ spans }) => spans.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs))
+    expect(leading.map(({ node }) => node)).toEqual(['n3'])
   })
 })
 

@@ -40,6 +40,11 @@ it('a stuck key is named with its last error, on servers too', async () => {
   ])
 })
 
+it('a stuck key is reported with the nodes that nobody asked', () => {
+  const { doubts } = inSimulator('list', { refuses: isStuck }, { recoveryTime: '1s', concurrency: '2' })
+  expect(doubts).toMatchObject([{ sentence: expect.stringContaining('--concurrency leaves n3 without a client') }])
+})
+
 it.each([
   ['only one node takes its write', (call) => isStuck(call) && isRewrite(call) && call.node !== 'n3'],
   ['it takes a write within the recovery time', (call) => isStuck(call) && call.nowMs < 7_000],
