@@ -236,9 +236,13 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
 export function portsNeeded({
   families,
   plans,
-}: Pick<RunParts, 'families'> & { readonly plans?: Pick<Rehearsal, 'triggers'> }): FaultFamily['needs'] {
+  scenario,
+}: Pick<RunParts, 'families'> &
+  Partial<Pick<RunParts, 'scenario'>> & { readonly plans?: Pick<Rehearsal, 'triggers'> }): FaultFamily['needs'] {
   const forTraps = plans?.triggers.filter(needsTrap).map(({ on }) => (on === 'file' ? 'disk' : 'lines')) ?? []
-  return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps])]
+  // A compose project offers only the ports that are asked for, and the epilogue cuts links to make each node lead.
+  const forTurns = scenario?.attached?.compose === undefined ? [] : (['links'] as const)
+  return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps, ...forTurns])]
 }
 
 export type DrivenRun = Actors & {

@@ -11,6 +11,7 @@ import { outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { nodesLedBy } from '../../core/roles.ts'
 import { sleep } from '../../generator/sleep.ts'
+import { isShippedWorkload } from '../../workloads/index.ts'
 import { leaderFactsOf } from '../judge/election-of.ts'
 import { factsOfRun } from '../judge/run-facts.ts'
 import type { Subject } from '../subject.ts'
@@ -120,9 +121,11 @@ export class Epilogue {
   }
 
   #turnParts({ nodes, isLeaderInferred, terms }: LeaderAccess): TurnParts {
-    const { scenario, system } = this.#subject
+    const { scenario, system, workload } = this.#subject
     const { called, patienceNs, differs } = this.#parts
     const { readsMayBeOld, asksOnlyDurability } = factsOfRun(this.#subject)
+    // A user's checkers never see a turn, so there a replica must at least agree with the final reads in the end.
+    const mayLag = (readsMayBeOld ?? asksOnlyDurability) === true || !isShippedWorkload(workload.name)
     const workers = called.slice(0, scenario.concurrency).map((_, worker) => worker)
     return {
       patienceNs,
@@ -131,7 +134,7 @@ export class Epilogue {
       workersAt: (node) =>
         called.includes(node) && !system?.followsLeader ? workers.filter((worker) => called[worker] === node) : workers,
       isSettled: (key) => !this.#unsettled.has(key),
-      mayBeLate: (read) => (readsMayBeOld ?? asksOnlyDurability) === true && differs(read),
+      mayBeLate: (read) => mayLag && differs(read),
       *leader() {
         const reported = newestLeader(terms?.() ?? [])
         if (reported !== undefined) return { leader: reported, isGuessed: false }

@@ -5,7 +5,10 @@ import { describe, expect, it } from 'vitest'
 import { phaseMarks, shownHistory } from '../../../../harness/core/history/before-closing.ts'
 import { run } from '../../../../harness/index.ts'
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
+import { portsNeeded } from '../../../../harness/run/run-scenario.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
+import { workloadNamed } from '../../../../harness/workloads/index.ts'
+import { faultFamily } from '../../../../nemesis/index.ts'
 import { chartData } from '../../../../reports/html/charts/chart-data.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 import { opaque } from '../../../support/sick-store/raft-kv.ts'
@@ -142,6 +145,15 @@ describe('a follower that never led during the faults', () => {
     expect(await reasonsWith({ nemesis: '{at: 0s, pause: n3, for: 2s}', deadline: '300ms' })).not.toContain('differed')
   })
 
+  it("does not pass if only a user's own checker would judge it", async () => {
+    const result = { checker: 'lenient', verdict: 'valid', anomalies: [], stats: {} }
+    const checker = { name: 'lenient', summary: 'accepts all', anomalies: {}, applies: () => true, check: () => result }
+    addParts([checker, { ...workloadNamed('register'), name: 'own', checkers: ['lenient'] }], import.meta.filename)
+    const { record } = await runOn(forgets, { workload: 'own' })
+    expect(record.reasons).toEqual([expect.stringContaining("n3 still differed from the final reads on 'k0'")])
+    expect((await runOn(undefined, { workload: 'own' })).verdict).toBe('valid')
+  })
+
   it('is drawn as the leader while it gives the wrong answer', async () => {
     const { record, history } = await runOn(forgets)
     const { leaders, witnesses } = chartData(record, history, [], () => 0, record.durationNs)
@@ -166,6 +178,11 @@ describe('a replica is listed as not checked', () => {
     const { verdict, notChecked } = await runOn(damage, options)
     expect([verdict, notChecked]).toEqual(['valid', [expect.stringContaining(why)]])
   })
+})
+
+it('a compose project can be cut although its run only kills, unlike containers that were already running', () => {
+  const portsOf = (attached) => portsNeeded({ families: [faultFamily('kill')], scenario: { attached } })
+  expect([portsOf({ compose: {} }), portsOf({})]).toEqual([['process', 'links'], ['process']])
 })
 
 it.each([
