@@ -8,7 +8,7 @@ import { guaranteesText } from '../../../reports/text/guarantees.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
-import { shownHistory } from '../../core/history/before-closing.ts'
+import { beforeClosing, shownHistory } from '../../core/history/before-closing.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import { assertOptionNames, type CheckOptions, refuseJobs, withinBudget } from '../../execute/check/check-options.ts'
 import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
@@ -21,7 +21,7 @@ import { admit, type OpenedAttempt, type OpenedRun, openStored, storedRecord } f
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { untrustedDemands } from '../../plugins/trust.ts'
 import { readRunHistory, type StoredRun } from '../../run/store/reader.ts'
-import { HISTORY_FILE, storedKind } from '../../run/store/store.ts'
+import { CLOSING_FILE, HISTORY_FILE, storedKind } from '../../run/store/store.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { coloursOn, print, printColoured, printMessage } from '../terminal/output.ts'
@@ -73,9 +73,10 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
   // Validate the checker names only now, because a plugin of the run may define them.
   if (canJudge) checker?.forEach(checkerNamed)
   const { history, tornBytes } = readRunHistory(path)
+  const lastFile = beforeClosing(history) === history ? path : join(dirname(path), CLOSING_FILE)
   if (tornBytes > 0)
     printMessage(
-      `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
+      `note: the last line of ${lastFile} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
     )
   const record = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')

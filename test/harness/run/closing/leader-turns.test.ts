@@ -1,5 +1,5 @@
 /** At the end of a run each node leads in turn, so that a damaged follower shows although it never led during the faults. */
-import { readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { phaseMarks, shownHistory } from '../../../../harness/core/history/before-closing.ts'
@@ -122,6 +122,13 @@ describe('a follower that never led during the faults', () => {
     const { exitCode, stdout } = await ordealHere(['check', directory])
     expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([1, expect.stringContaining(NAMED)])
     expect(record.service.outages).toEqual((await runOn()).record.service.outages)
+  })
+
+  it('is found although the run was cut off later, and the torn file is named', async () => {
+    const { directory } = await runOn(forgets)
+    appendFileSync(join(directory, 'closing.jsonl'), '{"index":')
+    const { exitCode, stderr } = await ordealHere(['check', directory])
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining('closing.jsonl is torn')])
   })
 
   it('gets time to catch up if reads may be stale', async () => {
