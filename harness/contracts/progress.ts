@@ -16,6 +16,11 @@ export type DeliveryProgress = {
    * Without this field, the whole workload continues until enough nodes have delivered.
    */
   readonly alone?: ClientRequest
+  /**
+   * If there are several queues, this tells for each key whether a successful send has left a message there. A queue that has delivered
+   * before must then deliver again, through any node.
+   */
+  readonly queues?: { readonly [key: string]: (send: ClientRequest) => boolean }
   /** If true, the system chooses which consumers get messages, as in a consumer group, so one node is enough. */
   readonly isGroup?: boolean
 }

@@ -4,6 +4,7 @@
  * jepsen.tests.kafka, without consumer groups and transactions.
  */
 
+import type { ClientRequest } from '../contracts/client.ts'
 import type { Workload } from '../contracts/workload.ts'
 import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
@@ -52,6 +53,7 @@ export const log: Workload = {
       receives: { poll: hasContinued },
       sends: { send: () => true },
       alone: { f: 'poll', value: 'next', key: keyName(0) },
+      queues: Object.fromEntries(TOPICS.map((topic) => [topic, ({ key }: ClientRequest) => key === topic])),
     }),
   },
   checkers: ['log', 'stats'],

@@ -31,8 +31,10 @@ const ADVICE =
 type NodeDeliveries = {
   /** In the beginning: whether the node answered anything, its first and last delivery, and its last request in vain. */
   readonly first: { hasAnswered?: true; fromNs?: number; toNs?: number; inVainNs?: number }
+  /** Whether its first answer to a consumer had messages. A node that began without any may have taken over from another. */
+  beganWithMessages?: boolean
   hasDeliveredEarlier?: true
-  hasDelivered?: true
+  hasDelivered?: boolean
   /** The requests of the closing phase that got nothing although a message waited. */
   inVain: number
 }
@@ -40,25 +42,35 @@ type NodeDeliveries = {
 export class DeliveryWatch implements ProgressWatch {
   readonly awaited = 'the consumers to get messages'
   readonly #progress: DeliveryProgress
+  /** The only queue that this watch looks at, if it is one of another's `#queues`. */
+  readonly #queue: string | undefined
+  readonly #queues: readonly DeliveryWatch[]
   readonly #nodes = new Map<string, NodeDeliveries>()
   /** True if a message was sent in this part of the run, and no rival can have taken it. Older ones may be lost, which the checkers judge. */
   #isWaiting = false
+  #wasRefused = false
   #key: string | undefined
-  #wasAskedEarlier = false
 
-  constructor(progress: DeliveryProgress) {
+  constructor(progress: DeliveryProgress, queue?: string) {
     this.#progress = progress
+    this.#queue = queue
+    const keys = queue === undefined ? Object.keys(progress.queues ?? {}) : []
+    this.#queues = keys.map((key) => new DeliveryWatch(progress, key))
   }
 
   note(op: ClientOp, part: RunPart): void {
     const { f, type, value, time } = op
+    for (const queue of this.#queues) queue.note(op, part)
     if (part !== 'closing' && part !== 'beginning') this.#isWaiting = false
     if (part === 'between') return
-    const { receives, sends, alone } = this.#progress
+    const { receives, sends, alone, queues } = this.#progress
+    const queue = this.#queue
+    if (queue !== undefined && receives[f] && op.key !== queue) return
     const node = this.#of(op.node ?? ANY_NODE)
     if (part === 'beginning' && type === 'ok') node.first.hasAnswered = true
     const hasMessages = receives[f] && (type === 'ok' ? receives[f](value) : false)
-    if (hasMessages !== undefined) this.#wasAskedEarlier ||= part !== 'closing'
+    if (hasMessages !== undefined) this.#wasRefused = type === 'fail'
+    if (hasMessages !== undefined && part !== 'closing') node.beganWithMessages ??= hasMessages
     if (hasMessages === true) {
       node[part === 'closing' ? 'hasDelivered' : 'hasDeliveredEarlier'] = true
       if (part === 'beginning') Object.assign(node.first, { fromNs: node.first.fromNs ?? time, toNs: time })
@@ -67,14 +79,26 @@ export class DeliveryWatch implements ProgressWatch {
       if (part === 'closing') node.inVain += 1
       else node.first.inVainNs = time
     }
-    if (part !== 'main' && hasSucceeded(op) && sends[f]?.(value)) {
+    if (part === 'main' || !hasSucceeded(op) || sends[f] === undefined) return
+    if (queue === undefined ? sends[f](value) : queues?.[queue]?.(op)) {
       this.#isWaiting = true
       this.#key = op.key
     }
   }
 
+  /** The queues come first, because one that has stopped would make the nodes look idle. */
   *wait(parts: ProgressWait): Stages<ProgressOutcome> {
+    let outcome: ProgressOutcome = {}
+    for (const watch of [...this.#queues, this]) {
+      outcome = { ...outcome, ...(yield* watch.#awaitDeliveries(parts)) }
+      if (outcome.doubt !== undefined) break
+    }
+    return outcome
+  }
+
+  *#awaitDeliveries(parts: ProgressWait): Stages<ProgressOutcome> {
     const { alone, isGroup } = this.#progress
+    if (parts.isDegraded) for (const node of this.#nodes.values()) node.hasDelivered = false
     const members = [...parts.workers.keys()]
     const demand = Math.min(this.#demand(members), isGroup || parts.isDegraded ? 1 : Infinity)
     const idle = () => members.filter((node) => !this.#of(node).hasDelivered)
@@ -97,32 +121,37 @@ export class DeliveryWatch implements ProgressWatch {
     if (!hasStopped && members.length - blamed.length >= demand)
       return { notChecked: 'Too few requests asked for messages to show that consumers get them as at first.' }
     const wait = formatDurationMs(parts.patienceNs / 1e6)
-    const sentence = `${listed(blamed)} gave consumers no message in ${wait}, although messages waited`
+    const ofQueue = this.#queue === undefined ? '' : ` of '${this.#queue}'`
+    const sentence = `${listed(blamed)} gave consumers no message${ofQueue} in ${wait}, although messages waited`
     return { doubt: because(hasStopped ? 'not-recovered' : 'degraded', sentence, ADVICE) }
   }
 
   /** The node's workers take turns, because a broker may have pushed the message to any of their consumers. */
   *#askAlone({ load, workers }: ProgressWait, node: string, turn: number, fromNs: number): Stages<number> {
     const { alone, receives } = this.#progress
-    this.#isWaiting = false
+    // After a refusal the message still waits. Another send could use up a rate limit just before each request.
+    if (!this.#wasRefused) this.#isWaiting = false
     const sending = load.while((nowNs) => !this.#isWaiting && nowNs < fromNs + SENDING_NS)
     const sentNs = yield clients(filter(({ f }) => !(f in receives), sending))
     const own = workers.get(node) ?? []
     const worker = own[turn % own.length]
     if (alone === undefined || worker === undefined) return sentNs
-    return yield single({ ...alone, ...(this.#key !== undefined && { key: this.#key }), worker })
+    const key = this.#queue ?? this.#key
+    return yield single({ ...alone, ...(key !== undefined && { key }), worker })
   }
 
   /**
    * Returns how many nodes must deliver. They are counted and not named, because a broker may serve one consumer at a time. Consumers
-   * that have never got anything are no matter of recovery.
+   * that got nothing from the start, although messages waited, are no matter of recovery.
    */
   #demand(members: readonly string[]): number {
     const all = [...this.#nodes.values()]
-    if (this.#wasAskedEarlier && !all.some(({ hasDeliveredEarlier }) => hasDeliveredEarlier)) return 0
-    const counts = ({ first: { hasAnswered, toNs, inVainNs }, hasDeliveredEarlier }: NodeDeliveries) => {
+    const hasWorked = all.some(({ hasDeliveredEarlier }) => hasDeliveredEarlier)
+    if (this.#queue !== undefined) return hasWorked ? 1 : 0
+    if (!hasWorked && all.some(({ first }) => first.inVainNs !== undefined)) return 0
+    const counts = ({ first: { hasAnswered, toNs, inVainNs }, beganWithMessages }: NodeDeliveries) => {
       // A short beginning does not ask every node for messages, so a later delivery counts too.
-      if (toNs === undefined) return hasAnswered && hasDeliveredEarlier && inVainNs === undefined
+      if (toNs === undefined) return hasAnswered && beganWithMessages
       const wasReplaced = (inVainNs ?? 0) > toNs && all.some(({ first }) => (first.fromNs ?? 0) > toNs)
       return !wasReplaced
     }

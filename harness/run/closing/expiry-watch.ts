@@ -46,7 +46,8 @@ export class ExpiryWatch implements ProgressWatch {
   }
 
   /** The workload rests meanwhile, so nobody renews a lease. The patience counts from the end of the longest TTL. */
-  *wait({ workers, patienceNs, hasMovedClocks }: ProgressWait): Stages<ProgressOutcome> {
+  *wait({ workers, patienceNs, isDegraded, hasMovedClocks }: ProgressWait): Stages<ProgressOutcome> {
+    if (isDegraded) this.#hasNewEnded = false
     // A store may note the end of a lease by its wall clock, and then a clock that was ahead rightly makes it last longer.
     const owed = () => [...this.#leases.values()].filter(({ isNew }) => (isNew ? !this.#hasNewEnded : !hasMovedClocks))
     const readers = [...workers.values()].flatMap(([first]) => first ?? [])

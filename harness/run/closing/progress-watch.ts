@@ -12,7 +12,10 @@ export type ProgressWait = {
   readonly patienceNs: number
   /** The workers of each node that is still a member. */
   readonly workers: ReadonlyMap<string, readonly number[]>
-  /** If true, the rounds have found the system degraded, so the only open question is whether it has stopped. */
+  /**
+   * If true, the rounds have found the system degraded, so the only open question is whether it has stopped. They took the whole
+   * patience, so progress that they saw says nothing about the end.
+   */
   readonly isDegraded: boolean
   readonly hasMovedClocks: boolean
 }

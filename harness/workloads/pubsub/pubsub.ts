@@ -4,6 +4,7 @@
  * the end, every client drains every queue.
  */
 
+import type { ClientRequest } from '../../contracts/client.ts'
 import { DONE, type Generator, type GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import type { Random } from '../../core/random.ts'
@@ -77,9 +78,24 @@ export const pubsub: Workload = {
       receives: { consume: hasDeliveries },
       sends: { emit: (value) => (value as Pick<Subscription, 'exchange'>).exchange === 'fanout' },
       alone: { f: 'consume', value: TAKE_ONE, key: EVERYTHING },
+      queues: {
+        [EVERYTHING]: emitted('fanout'),
+        latecomer: emitted('fanout'),
+        orders: emitted('topic', /^order\./),
+        // Either of its two bindings may be missing.
+        errors: emitted('topic', /^user\..*\.error$/),
+      },
     }),
   },
   checkers: ['pubsub', 'stats'],
+}
+
+/** Returns a test of whether a request has emitted an event to this exchange, on a route that matches. */
+function emitted(exchange: Subscription['exchange'], routes = /^/): (send: ClientRequest) => boolean {
+  return ({ value }) => {
+    const event = value as { readonly exchange: string; readonly route: string }
+    return event.exchange === exchange && routes.test(event.route)
+  }
 }
 
 type State = { readonly event: number; readonly bound: readonly string[] }

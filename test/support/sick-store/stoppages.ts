@@ -27,10 +27,15 @@ export const idleConsumers = (isMeant) =>
 export const emptyQueue = (isMeant) => answers(null, (call) => /^(dequeue|pop)$/.test(call.f) && isMeant(call))
 
 /** A poll from the beginning still works, and so does the first that follows it. */
-const stuckPolls = (isMeant) => ({
+export const stuckPolls = (isMeant) => ({
   answer({ f, key, value, client, ...call }) {
     const from = client.positions[key] ?? 0
-    return f === 'poll' && value === 'next' && from > 0 && isMeant(call) && { value: { from, next: from, records: [] } }
+    return (
+      f === 'poll' &&
+      value === 'next' &&
+      from > 0 &&
+      isMeant({ key, ...call }) && { value: { from, next: from, records: [] } }
+    )
   },
 })
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { ExpiryWatch } from '../../../../harness/run/closing/expiry-watch.ts'
 import { textReport } from '../../../../reports/text/run.ts'
 import { inSimulator, onServers } from '../../../support/sick-store/runs.ts'
-import { emptyQueue, idleConsumers, lastingLeases } from '../../../support/sick-store/stoppages.ts'
+import { emptyQueue, idleConsumers, lastingLeases, stuckPolls } from '../../../support/sick-store/stoppages.ts'
 
 const QUEUE = 'at-least-once-queue'
 const VALID = { verdict: 'valid', doubts: [], anomalies: [], hasFired: true }
@@ -37,6 +37,51 @@ describe.each([
   ])('accepts a single active consumer that moves %s', async (_, movesMs) => {
     const isStandby = ({ node, nowMs }) => node !== (nowMs < movesMs ? 'n1' : 'n3')
     expect(await run(QUEUE, { fromMs: 0, ...emptyQueue(isStandby) })).toMatchObject(VALID)
+  })
+
+  it('accepts a queue that only its leader serves, although few requests show that at first', async () => {
+    const isFollower = ({ node, nowMs }) => node !== (nowMs < 4_000 ? 'n1' : nowMs < 7_000 ? 'n2' : 'n3')
+    const options = { time: '10s', killAtMs: 3_500, rate: '5' }
+    expect(await run(QUEUE, { fromMs: 0, ...emptyQueue(isFollower) }, options)).toMatchObject(VALID)
+  })
+
+  it.each(['everything', 'orders'])('names the one queue that delivers nothing, if that is %s', async (queue) => {
+    const behaviour = idleConsumers(({ key }) => key === queue)
+    const outcome = await run('pubsub', behaviour, { rate: '200' })
+    expect(outcome).toMatchObject(unknown('not-recovered', `^n1, n2 and n3 gave consumers no message of '${queue}' in`))
+  })
+
+  it('names the one log that delivers nothing', async () => {
+    const behaviour = stuckPolls(({ key }) => key === 'k1')
+    const { doubts } = await run('log', behaviour, { rate: '200' })
+    expect(doubts).toMatchObject([{ code: 'not-recovered', sentence: expect.stringContaining("no message of 'k1'") }])
+  })
+
+  it('finds a stoppage that comes before the first consumer', async () => {
+    const behaviour = idleConsumers(() => true)
+    expect((await run('queue', behaviour, { time: '10s', killAtMs: 3_500, rate: '5' })).codes).toEqual([
+      'not-recovered',
+    ])
+  })
+
+  it.each([
+    ['queue', idleConsumers(({ nowMs }) => nowMs > 6_000), '200'],
+    ['lease', lastingLeases(({ data, key }) => data.get(key).untilMs > 9_000), '40'],
+  ])('finds a stoppage of %s that begins while ordeal waits for a degraded system', async (name, stoppage, rate) => {
+    const behaviour = { ...stoppage, refuses: (call) => call.isWrite && onN2(call) }
+    expect((await run(name, behaviour, { rate, recoveryTime: '8s' })).codes).toEqual(['not-recovered'])
+  })
+
+  it('does not use up a rate limit with its sends before it asks a node', async () => {
+    let servedMs = -Infinity
+    function refuses({ nowMs }) {
+      if (nowMs < servedMs + 250) return true
+      servedMs = nowMs
+      return false
+    }
+    const { codes } = await run(QUEUE, { refuses }, { rate: '100' })
+    expect(codes).toContain('degraded')
+    expect(codes).not.toContain('not-recovered')
   })
 
   it('finds a stoppage although the workload rarely consumes', async () => {
