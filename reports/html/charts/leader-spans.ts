@@ -34,7 +34,9 @@ export function leaderLanes(record: RunRecord, nodes: readonly string[], endNs: 
 
 /** Adds the nodes that ordeal made the leader at the end of the run. The record omits them, because they are no failovers. */
 export function withTurns(leaders: RunRecord['leaders'], history: History): NonNullable<RunRecord['leaders']> {
-  const all = [...(leaders ?? [])]
+  // Without samples, the turns alone would suggest that nobody led before them.
+  if (leaders === undefined) return []
+  const all = [...leaders]
   for (const { time, value } of phaseMarks(history))
     if (value.leader !== undefined && value.leader !== all.at(-1)?.leader)
       all.push({ timeNs: time, leader: value.leader })

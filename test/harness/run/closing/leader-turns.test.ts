@@ -167,6 +167,7 @@ describe('a follower that never led during the faults', () => {
     const { atNs } = witnesses[0]
     const leading = leaders.filter(({ spans }) => spans.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs))
     expect(leading.map(({ node }) => node)).toEqual(['n3'])
+    expect(chartData({ ...record, leaders: undefined }, history, [], () => 0, record.durationNs).leaders).toEqual([])
   })
 })
 
