@@ -43,7 +43,10 @@ export type Frame = {
 /** Returns the start of each phase of the run, as marked in the history. */
 export function phasesOf(history: History): readonly Phase[] {
   const marks = [...nemesisOps(history).filter(isPhaseOp).take(8)]
-  return marks.map((op) => ({ name: op.value.phase, atNs: op.time }))
+  // Each turn of the epilogue has two marks of its own, whose labels would cover the others.
+  const epilogue = marks.findIndex((op) => op.value.phase === 'epilogue')
+  const shown = epilogue === -1 ? marks : marks.slice(0, epilogue + 1)
+  return shown.map((op) => ({ name: op.value.phase, atNs: op.time }))
 }
 
 /** Returns the kinds of fault that acted, in order of first appearance. Each kind gets a row in the charts. */

@@ -163,10 +163,11 @@ describe('a follower that never led during the faults', () => {
 
   it('is drawn as the leader while it gives the wrong answer', async () => {
     const { record, history } = await runOn(forgets)
-    const { leaders, witnesses } = chartData(record, history, [], () => 0, record.durationNs)
+    const { leaders, witnesses, phases } = chartData(record, history, [], () => 0, record.durationNs)
     const { atNs } = witnesses[0]
     const leading = leaders.filter(({ spans }) => spans.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs))
     expect(leading.map(({ node }) => node)).toEqual(['n3'])
+    expect(phases.map(({ name }) => name).join()).toBe('main,recovery,final,closing,final,epilogue')
     expect(chartData({ ...record, leaders: undefined }, history, [], () => 0, record.durationNs).leaders).toEqual([])
   })
 })
