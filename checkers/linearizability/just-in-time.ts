@@ -29,16 +29,14 @@ type Configuration<State> = {
 }
 
 /**
- * The cost of a step grows with the state and with the operations of unknown outcome. So the search also ends once it has handled this
- * many characters and operations for each step of its limit, which bounds its time and its memory.
+ * Decides linearizability. States must be plain data, because they are compared by their JSON text. The cost of a step grows with the
+ * state and with the operations of unknown outcome, so `workMax` limits the characters and operations that the search handles in all.
  */
-const WORK_PER_STEP = 50
-
-/** Decides linearizability. States must be plain data, because they are compared by their JSON text. */
 export function justInTime<State, Input, Output>(
   model: Pick<Model<State, Input, Output>, 'init' | 'step'>,
   operations: readonly Operation<Input, Output>[],
   stepsMax: number,
+  workMax: number = Infinity,
 ): JustInTimeAnswer {
   const open = new Set<number>()
   let steps = 0
@@ -63,7 +61,7 @@ export function justInTime<State, Input, Output>(
       }
       for (const next of open) {
         if (from.applied.includes(next) || from.appliedForEver.includes(next)) continue
-        if (++steps > stepsMax || work + seen.work > stepsMax * WORK_PER_STEP) return undefined
+        if (++steps > stepsMax || work + seen.work > workMax) return undefined
         const to = apply(from, next)
         if (to !== undefined && seen.add(to)) waiting.push(to)
       }

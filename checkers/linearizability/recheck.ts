@@ -21,6 +21,9 @@ import { splitHistory } from './split-history.ts'
 const STEPS_MAX = 2_000_000
 /** If a read already confirms the violation, the search adds only the first op that no order explains, and gets this many steps. */
 const STEPS_AFTER_LOSS = 20_000
+/** The states of a longer key than this can be large, so steps alone would bound neither time nor memory. */
+const SHORT_KEY = 500
+const WORK_PER_STEP = 50
 /** At most this many operations of a witness, the last ones, are tried as such a read. */
 const SUSPECTS_MAX = 4
 
@@ -54,7 +57,9 @@ export function recheckLinearizability(
     const read = [...suspects, ...(last ? [last] : [])].find(
       (each) => canCompare && missesWrite(model.name, operations, each),
     )
-    const answer = justInTime(model, operations, read === undefined ? stepsMax : Math.min(stepsMax, STEPS_AFTER_LOSS))
+    const steps = read === undefined ? stepsMax : Math.min(stepsMax, STEPS_AFTER_LOSS)
+    const isBounded = read !== undefined || operations.length > SHORT_KEY
+    const answer = justInTime(model, operations, steps, isBounded ? steps * WORK_PER_STEP : Infinity)
     const about = { checker: linearizability.name, ...(key === undefined ? {} : { key }), steps: answer.steps }
     if (answer.type === 'undecided' && read?.return !== undefined)
       return [{ ...about, opinion: 'agrees', op: read.return }]
