@@ -57,7 +57,8 @@ export class Epilogue {
     this.#parts = parts
     this.#writes = new FreshWrites(writeTo)
     this.#oldKeys = new OldKeys(subject.workload, this.#writes)
-    if (leaders !== undefined && hidesReplicas(subject, leaders))
+    // A user's workload that extends a shipped one may have dropped the function that the turns need.
+    if (leaders !== undefined && this.#writes.f in subject.workload.schema && hidesReplicas(subject, leaders))
       this.#turns = new LeaderTurns(this.#turnParts(leaders), this.#writes)
   }
 
@@ -114,10 +115,13 @@ export class Epilogue {
   }
 
   get #obstacleToTurns(): string | undefined {
-    const { skipsLeaderTurns, attached } = this.#subject.scenario
+    const { scenario, system } = this.#subject
+    const { skipsLeaderTurns, attached } = scenario
+    const { leaders } = this.#parts
     if (skipsLeaderTurns) return 'the run has --skip-leader-turns'
     if (attached !== undefined && attached.compose === undefined) return 'it did not start these servers'
-    return this.#parts.leaders?.canCutLinks ? undefined : 'it cannot cut the links between these servers'
+    if (leaders?.canCutLinks !== true) return 'it cannot cut the links between these servers'
+    return leaders.hasLeader || system?.reportsStatus ? undefined : 'it knew no leader in this run'
   }
 
   #turnParts({ nodes, isLeaderInferred, terms }: LeaderAccess): TurnParts {
@@ -144,12 +148,15 @@ export class Epilogue {
   }
 }
 
-/** Returns true if a replica's state shows only when it leads, and the workload can read it then. */
+/** Returns true if a replica's state may show only when it leads, and the workload can read it then. */
 function hidesReplicas(subject: Subject, { hasLeader }: LeaderAccess): boolean {
   const { workload, system } = subject
   if (system === undefined || workload.closing?.repeatsReads !== true) return false
   const contents = system.runtime === 'sim' ? system.raft : (system.stateHashes ?? system.raftLog)
-  return contents === undefined && leaderFactsOf(subject, hasLeader || system.reportsStatus === true).failsOver
+  // Ordeal infers the leader of a user's store only under some faults, so such a store may have one that this run does not know.
+  const isUsers = system.runtime === 'containers' && system.plainValues === true
+  const mayHaveLeader = hasLeader || system.reportsStatus === true || isUsers
+  return contents === undefined && leaderFactsOf(subject, mayHaveLeader).failsOver
 }
 
 function newestLeader(spans: readonly TermSpan[]): string | undefined {

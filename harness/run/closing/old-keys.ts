@@ -14,8 +14,8 @@ import type { Stages } from './stages.ts'
 
 /** Of the keys whose last write succeeded, and of those whose last write did not, this many of the newest are kept. */
 const KEYS_MAX = { served: 64, failed: 256 }
-/** The pause after every node has refused a key. */
-const PAUSE_NS = 500_000_000
+/** The pause after every node has refused a key. It is short, so that a store that serves only in bursts is not missed. */
+const PAUSE_NS = 100_000_000
 
 export type OldKeyLimits = {
   /** One worker for each node that may take writes. */

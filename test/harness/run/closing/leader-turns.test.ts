@@ -5,12 +5,14 @@ import { describe, expect, it } from 'vitest'
 import { phaseMarks, shownHistory } from '../../../../harness/core/history/before-closing.ts'
 import { run } from '../../../../harness/index.ts'
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
+import { Epilogue } from '../../../../harness/run/closing/epilogue.ts'
 import { portsNeeded } from '../../../../harness/run/run-scenario.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../../nemesis/index.ts'
 import { chartData } from '../../../../reports/html/charts/chart-data.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
+import { sickSystem } from '../../../support/sick-store/hosts.ts'
 import { opaque } from '../../../support/sick-store/raft-kv.ts'
 
 const OPTIONS = { nodes: 3, nemesis: '{at: 1s, kill: n3, for: 1s}', time: '3s', rate: 30, seed: 1, recoveryTime: '8s' }
@@ -200,4 +202,16 @@ it.each([
   ['if the reads cannot be repeated', { workload: 'watch' }, {}],
 ])('no node is made to lead %s', async (_, options, changes) => {
   expect(await runOn(undefined, options, changes)).toMatchObject({ verdict: 'valid', leaders: [], notChecked: [] })
+})
+
+it("the result says so if a user's store may have a leader that the run does not know", () => {
+  const system = { ...sickSystem('list', {}).system, runtime: 'containers' }
+  const workload = workloadNamed('list')
+  const subject = { system, workload, scenario: { nodes: 3, concurrency: 3, nemeses: [], settings: {} } }
+  const nodes = ['n1', 'n2', 'n3']
+  const leaders = { nodes, hasLeader: false, canCutLinks: true }
+  const epilogue = new Epilogue(subject, workload.closing.writeTo, { called: nodes, leaders, patienceNs: 1e9 })
+  epilogue.note({ process: 'nemesis', f: 'kill', value: { phase: 'applied' } })
+  Array.from(epilogue.run())
+  expect(epilogue.notChecked).toEqual([expect.stringContaining('because it knew no leader')])
 })

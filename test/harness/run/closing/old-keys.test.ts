@@ -47,6 +47,10 @@ it('a stuck key is reported with the nodes that nobody asked', () => {
 
 it.each([
   ['only one node takes its write', (call) => isStuck(call) && isRewrite(call) && call.node !== 'n3'],
+  [
+    'it takes writes only for 0.2 s in every second',
+    (call) => isStuck(call) && isRewrite(call) && call.nowMs % 1_000 > 200,
+  ],
   ['it takes a write within the recovery time', (call) => isStuck(call) && call.nowMs < 7_000],
 ])('an old key passes if %s', (_, refuses) => {
   expect(inSimulator('list', { refuses }, { recoveryTime: '6s' })).toMatchObject({ verdict: 'valid', hasFired: true })
