@@ -25,7 +25,7 @@ const topic = (passed, ids = '') => queue(ids, { groups: ['g'], passed: [...pass
 function outcomeOf(
   list,
   broker,
-  { received = 'abc', late = '', isListFirst = false, count = undefined, ...rules } = {},
+  { received = 'abc', late = '', since = '', isListFirst = false, count = undefined, ...rules } = {},
 ) {
   const sends = (ids) => [...ids].flatMap((id) => call('produce', id))
   const reads = [broker ? call('ask-broker', null, broker) : [], sends(late), call('read-all', null, [...list])]
@@ -36,6 +36,7 @@ function outcomeOf(
       [...received].flatMap((id) => call('receive', null, id)),
       FINAL,
       count ? call('count-left', null, count) : [],
+      [...since].flatMap((id) => call('receive', null, id)),
       ...(isListFirst ? reads.toReversed() : reads),
     ].flat(),
   )
@@ -96,6 +97,7 @@ describe('a final read of no stated kind', () => {
     ['is all that a queue without a consumer had before', 'c', queue(''), counted(1), 'valid'],
     ['is all that a group without members had left before', 'c', topic('abc'), counted(1), 'valid'],
     ['is as long as a queue with a consumer was before', 'c', queue(''), counted(1, 1), UNCLEAR],
+    ['is as long as a queue was that has delivered since', 'c', queue(''), { ...counted(1), since: 'c' }, UNCLEAR],
     ['is shorter than the queue was before', 'c', queue(''), counted(2), UNCLEAR],
     ['is a part of what the queue had before, and the rest waits', 'c', queue('b'), counted(2), UNCLEAR],
     ['is longer than the queue was before', 'bc', queue(''), counted(1), LOST],
