@@ -9,11 +9,11 @@ import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import type { Compared, FormAttempts } from './form-attempts.ts'
-import type { LeftOutForm, ReportedForm } from './guarantee-cases.ts'
+import type { LeftOutForm } from './guarantee-cases.ts'
 import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
 import { withSuiteLinkOf } from './html/document.ts'
 import { htmlReport } from './html/page.ts'
-import { guaranteesPage } from './html/script/guarantees-page.ts'
+import { type GuaranteesPage, guaranteesPage } from './html/script/guarantees-page.ts'
 import { scriptReport } from './html/script/page.ts'
 import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
@@ -89,14 +89,12 @@ export const GUARANTEES_FILE = 'guarantees.html'
 /** Writes the page of `ordeal guarantees` into the folder of its attempts, and returns the failure if there is one. */
 export function writeGuaranteesPage(
   out: string,
-  forms: readonly ReportedForm[],
-  startedAt: string,
-  leftOut: readonly LeftOutForm[] = [],
+  page: Omit<GuaranteesPage, 'pageOf'>,
   file: string = GUARANTEES_FILE,
 ): readonly FailedReport[] {
   const pageOf = (folder: string) =>
     [...relative(out, folder).split(sep), 'report.html'].map(encodeURIComponent).join('/')
-  return written(out, file, () => guaranteesPage({ forms, leftOut, startedAt, pageOf }))
+  return written(out, file, () => guaranteesPage({ ...page, pageOf }))
 }
 
 const GUARANTEES_JUNIT = 'guarantees.xml'

@@ -1,6 +1,8 @@
 /** Writes the HTML reports of the scripted scenarios in a suite's shard. Scenarios that ran with the same options share a page. */
+
 import { formName, type ReportedForm } from '../../reports/guarantee-cases.ts'
 import { writeGuaranteesPage } from '../../reports/write.ts'
+import { storedHistory } from '../execute/directed/stored-attempt.ts'
 import type { Observer } from '../execute/observer.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
 import { byName } from './cell-options.ts'
@@ -28,7 +30,8 @@ export class GuaranteePages {
       const isTelling = shown !== undefined && shown.record.verdict !== 'valid'
       forms.set(formName(form.plan), { ...form, results: [...results, ...form.results], ...(isTelling && { shown }) })
     }
-    const failed = writeGuaranteesPage(this.#directory, [...forms.values()], this.#startedAt, [], file)
+    const page = { forms: [...forms.values()], startedAt: this.#startedAt, historyOf: storedHistory }
+    const failed = writeGuaranteesPage(this.#directory, page, file)
     warnOfUnwritten(this.#directory, failed, observer)
     return file
   }

@@ -21,8 +21,16 @@ const CUTTING = [...BUILT_IN_FAMILIES.filter(({ group }) => group === 'partition
 
 /** Returns undefined if the fault is no partition, or if its record does not have enough to rebuild it. */
 export function partitionOf(
-  { type, nodes: touched, chosen: hit = touched, parameters }: FaultSummary,
-  { scenario, ownFamilies }: Pick<RunRecord, 'scenario' | 'ownFamilies'>,
+  {
+    type,
+    nodes: touched,
+    chosen: hit = touched,
+    parameters,
+  }: Pick<FaultSummary, 'type' | 'nodes' | 'chosen' | 'parameters'>,
+  {
+    scenario,
+    ownFamilies,
+  }: Pick<RunRecord, 'ownFamilies'> & { readonly scenario: Parameters<typeof nodesOfScenario>[0] },
 ): Split | undefined {
   const nodes = nodesOfScenario(scenario)
   const family = CUTTING.find((each) => each.type === promisedName(type, ownFamilies))

@@ -75,16 +75,21 @@ describe('what was not tested', () => {
 })
 
 describe('the picture of the nodes', () => {
-  const [picture] = /The nodes after step 9.*?<\/svg>/s.exec(scriptReport(VIOLATED, history))
+  const [picture] = /Step 9 of 9.*?<\/figure>/s.exec(scriptReport(VIOLATED, history))
 
   it('joins two running nodes only if one group has both', () => {
     expect(picture).toContain('Cut links: n1–n3, n1–n5, n2–n3 and n3–n5.')
-    expect(picture.match(/class="wire"/g)).toHaveLength(2)
+    expect(picture.match(/class="link-open"/g)).toHaveLength(2)
   })
 
   it('tells measured holders from deduced ones', () => {
-    const looks = [...picture.matchAll(/class="member (.*?)"/g)].map(([, look]) => look)
-    expect(looks).toEqual(['filled measured', 'filled deduced', 'measured', 'deduced', 'dropped'])
+    expect([...picture.matchAll(/class="slot chip.*?<\/span>/g)].map(([chip]) => textOf(`<${chip}`).trim())).toEqual([
+      '★ has the write found in its files',
+      '★ has the write deduced',
+      'lacks it not found in its files',
+      'lacks it deduced',
+      '★ had the write reads do not show it',
+    ])
   })
 
   it.each([
@@ -99,6 +104,6 @@ describe('the picture of the nodes', () => {
 
   it('is on the page of the guarantees for every form of a case', () => {
     const page = pageOfForms([reported(VIOLATED), reported(outsideScript('cuts', 3).record)])
-    expect(page.match(/name="steps-\d" checked/g)).toEqual(['name="steps-0" checked', 'name="steps-1" checked'])
+    expect(page.match(/steps-\d(?="[^>]* checked)/g)).toEqual(['steps-0', 'steps-1'])
   })
 })

@@ -29,6 +29,7 @@ import {
   reportedForm,
   runForms,
 } from '../../execute/directed/run-forms.ts'
+import { storedHistory } from '../../execute/directed/stored-attempt.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
@@ -169,7 +170,7 @@ function publish(
   warnOfUnwritten(options.out, writeGuaranteesJunit(options.out, all, compared, leftOut), MESSAGES)
   if (prepared.length > 1) {
     const reported = prepared.flatMap((each) => reportedForm(each, all))
-    const failed = writeGuaranteesPage(options.out, reported, startedAt, leftOut)
+    const failed = writeGuaranteesPage(options.out, { forms: reported, leftOut, startedAt, historyOf: storedHistory })
     warnOfUnwritten(options.out, failed, MESSAGES)
     if (options.json !== true) printColoured(formsTable(reported, colour, leftOut))
     if (options.json !== true && failed.length === 0)

@@ -2,7 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { SYSTEMS } from '../../../systems/index.ts'
-import { UsageError } from '../../core/errors.ts'
+import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import type { History } from '../../core/history/history.ts'
 import type { AttemptSpec, ScriptRecord } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { readAttempt } from '../../run/directed/attempt-files.ts'
@@ -28,6 +29,16 @@ export function lacksPlugins({ plugins, scenario, system, attached }: AttemptSpe
   const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
   const hasSystem = attached?.client !== undefined || SYSTEMS.some(isNamed(system))
   return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && hasSystem)
+}
+
+/** Returns undefined if the attempt's history cannot be read, because a page of many attempts is still of use without it. */
+export function storedHistory(directory: string): History | undefined {
+  try {
+    return readHistoryFile(join(directory, HISTORY_FILE)).history
+  } catch (error) {
+    if (error instanceof UsageError || error instanceof EnvironmentError) return undefined
+    throw error
+  }
 }
 
 function storedScript(directory: string): JudgedScript {

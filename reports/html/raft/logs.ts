@@ -4,7 +4,6 @@
  * readers.
  */
 
-import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { InsideEntry } from '../../../harness/core/results/inside-record.ts'
 import { clipped } from '../../visible.ts'
 import { card, note, scrollable } from '../blocks.ts'
@@ -29,16 +28,12 @@ export type ShownLog = {
   readonly notes: readonly string[]
   /** True if the title of the table refers to this node. */
   readonly isActor?: boolean
-  /** A word such as 'leads' or 'crashed', which appears beside the node's name. */
-  readonly state?: string
   readonly commit: number
   readonly applied: number
   /** The last index that the node's snapshot covers, or 0 if it has no snapshot. */
   readonly snapshotIndex: number
   /** The entries of the log. They are absent if the node's log never reached this moment. */
   readonly entries?: readonly InsideEntry[]
-  /** The entries that the log held earlier, and has given up. */
-  readonly givenUp?: readonly EntryId[]
 }
 
 /** `about` is an optional explanation that appears above the tables. */
@@ -64,20 +59,20 @@ export function logSection(moments: readonly ShownLogs[], about?: string): Conte
   )
 }
 
-export function logKey(samples: readonly Content[]): Markup {
+function logKey(samples: readonly Content[]): Markup {
   const notation = html`<span>An entry is written (term, index). A term is one leader’s time in office, and has a colour. \
 A no-op is the empty entry that begins a term.</span>`
   return html`<p class="soft small log-key">${entrySample('subject', 'the entry in question')}${samples}${notation}</p>`
 }
 
 /** Draws a sample log entry for the legend. It shows no term, so that it cannot seem to contradict the text above it. */
-export function entrySample(classes: string, meaning: string, sign?: string): Markup {
+function entrySample(classes: string, meaning: string, sign?: string): Markup {
   const text = html`<b>entry${sign !== undefined && html`<i class="differs">${sign}</i>`}</b>`
   return html`<span><span class="entry ${classes}" aria-hidden="true">${text}</span> ${meaning}</span>`
 }
 
 /** This grid does not use `table`, because its gap columns have no header cell and some rows span all columns. */
-export function logTable({ title, indexes, logs }: ShownLogs): Markup {
+function logTable({ title, indexes, logs }: ShownLogs): Markup {
   const shown = indexes.slice(0, MOST_INDEXES)
   const isGap = (at: number) => at > 0 && (shown[at] as number) > (shown[at - 1] as number) + 1
   const heads = shown.map(
@@ -93,20 +88,16 @@ export function logTable({ title, indexes, logs }: ShownLogs): Markup {
 }
 
 function row(log: ShownLog, indexes: readonly number[], isGap: (at: number) => boolean): Markup {
-  const { name, notes, state, isActor, entries } = log
+  const { name, notes, isActor, entries } = log
   const columnCount = indexes.length + indexes.filter((_, at) => isGap(at)).length
   const cells =
     entries === undefined
       ? html`<td colspan="${columnCount}" class="soft">its files do not show this point</td>`
       : indexes.map(
           (index, at) =>
-            html`${isGap(at) && html`<td class="gap-cell"></td>`}<td class="cell">${cell(log, entries, index)}${overwrittenAt(log, index)}</td>`,
+            html`${isGap(at) && html`<td class="gap-cell"></td>`}<td class="cell">${cell(log, entries, index)}</td>`,
         )
-  const head = [
-    clipped(name, 24),
-    state !== undefined && html` <span class="state ${state}">${state}</span>`,
-    notes.map((text) => html`<small class="role">${text}</small>`),
-  ]
+  const head = [clipped(name, 24), notes.map((text) => html`<small class="role">${text}</small>`)]
   return html`<tr${isActor && html` class="actor"`}><th scope="row" class="plain">${head}</th>${cells}</tr>`
 }
 
@@ -142,12 +133,4 @@ function cell({ commit, applied, snapshotIndex }: ShownLog, entries: readonly In
     html`<span class="unseen">${spoken.join(', ')}</span>`,
   ]
   return html`<span class="${classes.join(' ')}">${content}</span>`
-}
-
-function overwrittenAt({ givenUp = [] }: ShownLog, index: number): Content {
-  const entry = givenUp.findLast((each) => each.index === index)
-  return (
-    entry &&
-    html`<span class="entry overwritten"><b>(${entry.term}, ${index})</b><span class="unseen">was overwritten</span></span>`
-  )
 }

@@ -32,10 +32,6 @@ table.log .cell { text-align: center; padding: 3px 4px; min-width: 58px; positio
 table.log .gap-cell { padding: 3px 0; text-align: center; color: var(--soft); width: 16px; }
 table.log tr.actor th { box-shadow: inset 3px 0 0 0 var(--text); padding-left: 8px; }
 .role { display: block; font-weight: 400; font-size: 11.5px; color: var(--soft); }
-.state { padding: 0 6px 1px; border-radius: 999px; font-size: 11.5px; background: var(--code); }
-.state.leads { background: var(--text); color: var(--card); }
-.state.crashed { background: var(--invalid-wash); color: var(--invalid); }
-.state.cut { background: var(--unknown-wash); color: var(--unknown); }
 .entry { display: inline-block; min-width: 56px; padding: 1px 4px 2px; border-radius: 5px; color: var(--text);\
  border: 2px dashed var(--term, var(--soft)); background: var(--card); vertical-align: middle; }
 .entry b { display: block; font-size: 12.5px; line-height: 1.25; white-space: nowrap; }
@@ -46,8 +42,6 @@ table.log tr.actor th { box-shadow: inset 3px 0 0 0 var(--text); padding-left: 8
 .entry.committed { border-style: solid; background: color-mix(in srgb, var(--term, var(--soft)) 42%, var(--card)); }
 .entry.early { border-color: var(--witness); background: var(--witness-wash); }
 .entry.contradicts { border-color: var(--witness); }
-.entry.overwritten { min-width: 0; padding: 0 0 0 4px; border: 0; background: none; color: var(--invalid);\
- text-decoration: line-through; }
 .entry .differs { font-style: normal; font-size: 11px; margin-left: 2px; }
 .log-key { margin-top: 6px; display: flex; flex-wrap: wrap; gap: 6px 20px; align-items: center; }\
  .log-key .entry { min-width: 26px; text-align: center; margin-right: 4px; } .log-key .entry b { font-size: 12px; }

@@ -1,8 +1,9 @@
 /**
- * Renders the static page of `ordeal guarantees`: committed entries survive, and uncommitted ones are rolled back or committed
+ * Renders the page of `ordeal guarantees`: committed entries survive, and uncommitted ones are rolled back or committed
  * later. For each outcome it shows the systems side by side, each with the steps of one run and links to that run's evidence.
  */
 
+import type { History } from '../../../harness/core/history/history.ts'
 import { STALLED } from '../../../harness/core/results/script-record.ts'
 import { mergeVerdicts } from '../../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../../diagnosis/raft-diagnosis.ts'
@@ -33,7 +34,7 @@ import { STYLE } from '../style.ts'
 import { type Column, table } from '../table.ts'
 import { withNodeNames } from './roles.ts'
 import { UNACKNOWLEDGED_WRITE } from './script-banner.ts'
-import { stepper, stepperKey } from './stepper.ts'
+import { STEPPER_SCRIPT, stepper } from './stepper.ts'
 import { STEPPER_STYLE } from './stepper-style.ts'
 
 const PAGE_STYLE = constantMarkup(`
@@ -61,6 +62,7 @@ export type GuaranteesPage = {
   readonly startedAt: string
   /** Returns the address of an attempt's page, relative to this page. */
   readonly pageOf: (folder: string) => string
+  readonly historyOf: (folder: string) => History | undefined
 }
 
 export function guaranteesPage(page: GuaranteesPage): string {
@@ -85,6 +87,7 @@ export function guaranteesPage(page: GuaranteesPage): string {
       ]),
       ...headings.map((heading) => section(heading, page)),
     ),
+    script: STEPPER_SCRIPT,
     footer:
       'Each sequence shows one attempt: the first that did not hold, if there is one. Its own page has all of its evidence.',
   })
@@ -145,7 +148,6 @@ function caseTag([first, ...others]: readonly ReportedForm[]): Content {
 
 function section(heading: Heading, page: GuaranteesPage): Markup {
   const { id, title, about, cases } = heading
-  const sequences = formsUnder(heading, page.forms).flatMap(({ shown }) => shown?.record.sequence ?? [])
   const parts = cases.map(({ is, title: caseTitle }) => {
     const bySystem = Map.groupBy(
       page.forms.filter((form) => caseOf(form) === is),
@@ -162,12 +164,7 @@ function section(heading: Heading, page: GuaranteesPage): Markup {
   return card(
     id,
     title,
-    ownLines(
-      about !== '' && html`<p>${about}</p>`,
-      id === 'not-committed' && UNACKNOWLEDGED_WRITE,
-      stepperKey(sequences),
-      ...parts,
-    ),
+    ownLines(about !== '' && html`<p>${about}</p>`, id === 'not-committed' && UNACKNOWLEDGED_WRITE, ...parts),
   )
 }
 
@@ -180,11 +177,12 @@ function column(forms: readonly ReportedForm[], isInCase: boolean, page: Guarant
   const name = [systemName(plan), plan.version ?? plan.image ?? []].flat().join(' ')
   const title = [clipped(name, 60), ' ', caseTag(forms)]
   const stepsOf = (form: ReportedForm) =>
-    form.shown?.record.sequence &&
-    stepper(form.shown.record, form.shown.record.sequence, {
+    form.shown &&
+    stepper(form.shown.record, {
       id: `steps-${page.forms.indexOf(form)}`,
       label: `Steps of ${formName(form.plan)} on ${name}`,
       page: page.pageOf(form.shown.folder),
+      history: page.historyOf(form.shown.folder),
     })
   const others = forms
     .filter((form) => form !== chosen)

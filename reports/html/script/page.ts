@@ -1,6 +1,6 @@
 /**
  * Renders the page of one attempt of a directed scenario: what was proved, the members' logs side by side, their
- * messages, and what clients saw. The page is static, and depends only on the attempt's files.
+ * messages, and what clients saw. The page depends only on the attempt's files.
  */
 
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
@@ -27,9 +27,11 @@ import { settingsSection } from '../settings.ts'
 import { STYLE } from '../style.ts'
 import { type Column, table } from '../table.ts'
 import { scriptLogs, scriptMessages } from './diagrams.ts'
+import { citedOps, resultText } from './history-steps.ts'
 import { membersOf, withNodeNames } from './roles.ts'
 import { scriptBanner, scriptTitle } from './script-banner.ts'
 import { stepLog } from './step-logs.ts'
+import { STEPPER_SCRIPT } from './stepper.ts'
 import { STEPPER_STYLE } from './stepper-style.ts'
 
 const FILES: readonly (readonly [string, string])[] = [
@@ -85,6 +87,7 @@ ${operationSection(record, history)}
 ${momentSection(record)}
 ${checks(record)}${settingsSection(record.plan.configuration, record.declared)}
 ${files(record)}`,
+    script: STEPPER_SCRIPT,
     footer:
       'Times are seconds since the script\u2019s start. ' +
       'The page is made from the attempt\u2019s files alone; making it again never changes a verdict.',
@@ -237,11 +240,7 @@ function operationSection(record: ScriptRecord, history: History): Markup {
   )
   const all = [...history.operations()]
   // Under a workload there are too many operations to list, so those that the page refers to come before the others.
-  const cited = new Set([
-    ...names.keys(),
-    ...record.results.flatMap(({ anomalies }) => anomalies.flatMap(({ ops }) => ops)),
-  ])
-  for (const proof of record.facts.flatMap(({ proofs }) => proofs)) if ('op' in proof) cited.add(proof.op)
+  const cited = citedOps(record)
   const rank = ({ invocation, completion = -1 }: (typeof all)[number]) =>
     cited.has(invocation) || cited.has(completion) ? 0 : 1
   const shown = all
@@ -282,12 +281,4 @@ function outcomeCell({ ended }: OperationRow): Content {
     type === 'ok' && html` <span class="mono">${resultText(ended)}</span>`,
     error && html`<div class="soft small">${clipped(`${error.code}: ${error.message}`, 200)}</div>`,
   ]
-}
-
-/** Formats a result. [revision, value] is spelled out, because the pair could be mistaken for a Raft entry's (term, index). */
-function resultText(ended: ClientOp | undefined): string {
-  const result = ended?.value ?? null
-  const isVersioned =
-    ['read', 'read-local', 'write'].includes(ended?.f ?? '') && Array.isArray(result) && result.length === 2
-  return isVersioned ? `${value(result[1] ?? null)} at revision ${value(result[0] ?? null)}` : value(result, 80)
 }

@@ -6,15 +6,26 @@ import { listed } from '../../format.ts'
 /** The built-in scripts, and those that copy them, label nodes with a letter such as L, F1 or S5. */
 const LETTER = /^[A-Z]\d?$/
 
-/** Returns the node's role in words, such as 'first leader'. A label that is a word appears as the script wrote it. */
-export function roleOf({ plan, story }: ScriptRecord, node: string): string | undefined {
-  const labels = Object.entries(story.roles).flatMap(([label, holder]) => (holder === node ? [label] : []))
+function labelsOf({ story }: ScriptRecord, node: string): readonly string[] {
+  return Object.entries(story.roles).flatMap(([label, holder]) => (holder === node ? [label] : []))
+}
+
+/** Returns what the script calls the node throughout. A label that is a word appears as the script wrote it. */
+export function aliasOf(record: ScriptRecord, node: string): string | undefined {
+  const labels = labelsOf(record, node)
   const words = labels.filter((label) => !LETTER.test(label))
   if (words.length > 0) return listed(words)
-  if (plan.form.startsWith('figure-8') && labels[0] !== undefined) return `${labels[0]} in Figure 8`
+  return record.plan.form.startsWith('figure-8') && labels[0] !== undefined ? `${labels[0]} in Figure 8` : undefined
+}
+
+/** Returns the node's role in words, such as 'first leader'. */
+export function roleOf(record: ScriptRecord, node: string): string | undefined {
+  const alias = aliasOf(record, node)
+  if (alias !== undefined) return alias
+  const labels = labelsOf(record, node)
   if (labels.includes('L')) return labels.includes('W') ? 'leader, twice' : 'first leader'
   if (labels.includes('W')) return 'later leader'
-  return labels.length > 0 && 'L' in story.roles ? 'follower' : listed(labels) || undefined
+  return labels.length > 0 && 'L' in record.story.roles ? 'follower' : listed(labels) || undefined
 }
 
 /** Replaces a script's node labels, such as the L in 'killed L', with real names, so that a node has one name on the page. */

@@ -22,7 +22,7 @@ import { type Content, html, type Markup, NEWLINE, ownLines } from '../markup.ts
 import { safetySummary } from '../settings.ts'
 import { watchTable } from '../watch-table.ts'
 import { withNodeNames } from './roles.ts'
-import { stepper, stepperKey } from './stepper.ts'
+import { stepper } from './stepper.ts'
 
 const HEADLINE: Readonly<Record<ScenarioOutcome, string>> = {
   held: 'The guarantee held',
@@ -79,7 +79,7 @@ It can read to find out, or retry with an id by which a duplicate is dropped.</p
 
 /** `logs` has what the nodes logged during each step. */
 export function scriptBanner(record: ScriptRecord, history: History, logs: readonly Content[]): Markup {
-  const { plan, verdict, upstream, stopped, warnings, sequence } = record
+  const { plan, verdict, upstream, stopped, warnings } = record
   const settings = chosenSettings({ ...plan, ...plan.load }, record.declared).map((setting) => [
     ' ',
     tag('setting', clipped(setting, 60)),
@@ -89,22 +89,14 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    [
-      findingBlocks(record),
-      causes(record),
-      record.totals && totalFigures(record.totals),
-      safetySummary(record),
-      explanation(record),
-    ],
-    meaning !== '' && html`<p class="lead">${meaning}</p>`,
+    [findingBlocks(record), causes(record)],
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
+    stepper(record, { id: 'steps', label: 'Steps of the attempt', page: '', history, logs }),
+    [record.totals && totalFigures(record.totals), safetySummary(record), explanation(record)],
+    meaning !== '' && html`<p class="lead">${meaning}</p>`,
     warnings !== undefined && html`<p class="lead">Warning: ${clipped(warnings.join(' '), 800)}</p>`,
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
-    sequence && [
-      stepperKey([sequence]),
-      stepper(record, sequence, { id: 'steps', label: 'Steps of the attempt', page: '', logs }),
-    ],
     // Omit the note that a failed write may still commit if a cause is suggested, since it would seem to excuse the bug.
     record.violations === undefined &&
       record.facts.every(({ guess }) => guess === undefined) &&

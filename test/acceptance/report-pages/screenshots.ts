@@ -1,6 +1,6 @@
 /**
  * `npm run screenshots [NAME...]` makes the pictures in docs/images from fresh runs, which stay in runs/screenshots. It needs Chromium,
- * and the picture of the guarantees needs a container engine.
+ * and the pictures `guarantees` and `rollback` need a container engine.
  */
 import assert from 'node:assert/strict'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,9 +8,13 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { ordeal, ROOT } from '../support/ordeal.ts'
+import { animatedPng } from './animated-png.ts'
 import { DEAF } from './pages.ts'
 
 const WIDTH = 1280
+/** At this width, the picture fits the README without being scaled. */
+const MOVING_WIDTH = 1000
+const MOVING_BYTES_MAX = 500_000
 const SUITE = `
 name: nightly
 system: raft-kv
@@ -43,11 +47,32 @@ const PICTURES = {
     command:
       'guarantees leader-crash-after-commit:small confirmed-message-survives:packets acknowledged-record-survives:packets --system etcd,rabbitmq,kafka',
     page: 'guarantees.html',
-    until: '.card:has(.step)',
+    until: '.card:has(.stepper)',
   },
+  rollback: { command: 'guarantees minority-write-rolled-back:server-answers --system etcd', isMoving: true },
 }
 
-async function take(tab, name, { command, status = 0, page = 'latest/report.html', click, until }) {
+/** Returns an animated PNG of the steps. A viewer that cannot play it shows the step on which the page opens. */
+async function film(tab) {
+  await tab.emulateMedia({ reducedMotion: 'reduce' })
+  await tab.setViewportSize({ width: MOVING_WIDTH, height: 2000 })
+  const clip = await tab.locator('.frames').boundingBox()
+  const still = await tab.screenshot({ clip })
+  const frames = []
+  for (const step of await tab.locator('.step input').all()) {
+    await step.check()
+    const caption = await tab.locator('.frames figcaption:visible').textContent()
+    frames.push({ png: await tab.screenshot({ clip }), ms: 2000 + 25 * caption.length })
+  }
+  const file = animatedPng(still, frames)
+  assert(
+    file.length <= MOVING_BYTES_MAX,
+    `The moving picture has ${file.length} bytes, which is too much for the README.`,
+  )
+  return file
+}
+
+async function take(tab, name, { command, status = 0, page = 'latest/report.html', click, until, isMoving }) {
   const folder = join(ROOT, 'runs/screenshots', name)
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
@@ -61,9 +86,12 @@ async function take(tab, name, { command, status = 0, page = 'latest/report.html
     await tab.mouse.move(0, 0)
   }
   assert(!(await tab.textContent('body')).includes(ROOT), `The page of '${name}' shows a path of this machine.`)
-  const { y, height } = await tab.locator(until).first().boundingBox()
   const path = join(ROOT, 'docs/images', `${name}.png`)
-  await tab.screenshot({ path, clip: { x: 0, y: 0, width: WIDTH, height: y + height + 8 } })
+  if (isMoving) writeFileSync(path, await film(tab))
+  else {
+    const { y, height } = await tab.locator(until).first().boundingBox()
+    await tab.screenshot({ path, clip: { x: 0, y: 0, width: WIDTH, height: y + height + 8 } })
+  }
   console.log(path)
 }
 
@@ -73,8 +101,8 @@ for (const name of names)
 assert(BROWSER === undefined, BROWSER)
 const browser = await launchBrowser()
 try {
-  const tab = await browser.newPage({ viewport: { width: WIDTH, height: 2000 } })
-  for (const name of names) await take(tab, name, PICTURES[name])
+  for (const name of names)
+    await take(await browser.newPage({ viewport: { width: WIDTH, height: 2000 } }), name, PICTURES[name])
 } finally {
   await browser.close()
 }

@@ -72,7 +72,7 @@ const PAGES: Readonly<Record<string, string>> = {
   ),
 }
 /** This expression is true once the page is ready. It shows all views at once, so that one run of axe covers them. */
-const LIVE_OR_STILL = `document.scripts.length === 0 || document.getElementById('runs') !== null || (() => {
+const LIVE_OR_STILL = `document.scripts.length === 0 || document.querySelector('#runs, #facts, .stepper') !== null || (() => {
   if (document.getElementById('timeline')?.hidden) document.getElementById('timeline').dispatchEvent(new Event('beforematch'))
   if (document.getElementById('lanes-canvas')?.width === 300) return false
   for (const view of document.querySelectorAll('.view')) view.hidden = false

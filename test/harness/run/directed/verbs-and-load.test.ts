@@ -175,6 +175,18 @@ describe('a scenario without facts', () => {
     expect(finalReads.map(({ node, key }) => `${node} ${key}`)).toEqual(['n1 own', 'n2 own', 'n3 own'])
   })
 
+  it('has a picture of its faults, with the links that a verb has cut', () => {
+    const { record, history, faults } = attempt(failover)
+    const leader = faults[0].at(-1)
+    const frames = scriptReport(record, history).match(/<figcaption>.*?<svg.*?>/g)
+    const [cut, killed] = ['a partition cut off', 'ordeal killed'].map((text) =>
+      frames.find((each) => each.includes(text)),
+    )
+    expect(cut.match(/n\d–n\d/g).map((link) => link.includes(leader))).toEqual([true, true])
+    expect(killed).toContain(`n${leader} (crashed)`)
+    expect(frames.at(-1)).not.toMatch(/Cut links|crashed/)
+  })
+
   it('is violated if a checker rejects the history, and its page begins with the anomaly', () => {
     const { record, history } = attempt(failover, { bug: 'ack-on-leader-write' })
     expect(record).toMatchObject({ outcome: 'violated', verdict: 'invalid' })

@@ -1,9 +1,6 @@
-import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
-import { BROWSER, launchBrowser } from '../../../support/chromium.ts'
-import { needs } from '../../../support/prerequisites.ts'
 import { pageOfForms, simulatedForms } from '../../../support/simulated-forms.ts'
 
 const FORMS = simulatedForms([])
@@ -36,14 +33,13 @@ describe('the page of the guarantees', () => {
   it('steps through the violated form, starting at the step that went wrong', () => {
     const page = pageOfForms([HELD[0], ...BROKEN])
     expect(page).toContain('aria-label="Steps of leader-crash-after-commit:full on raft-kv"')
-    expect(page).toMatch(
-      /<label class="step refuted"><input [^>]*checked=""><b>5<\/b><span><strong>Found: .*?Expected: /,
-    )
+    expect(page).toMatch(/<label class="step violated"[^>]*><input [^>]*checked=""><b>5</)
+    expect(page).toMatch(/Step 5 of 7 · ✗ The violation shows here<\/small> <strong>Found: .*?Expected: /)
   })
 
   it('leads to the page of a rollback, which opens on the overwritten entry and gives the lesson after it', () => {
     const { record, history } = FORMS.find(({ name }) => name.includes('rolled-back'))
-    expect(scriptReport(record, history)).toMatch(/checked="">(?:(?!<\/label>).)*overwrit.*may still be committed/s)
+    expect(scriptReport(record, history)).toMatch(/overwrites[^>]*><input [^>]*checked="">.*may still be committed/s)
   })
 
   it('links every step to a place that exists on the page of its attempt', () => {
@@ -62,7 +58,7 @@ describe('the page of the guarantees', () => {
   it('keeps the text of a user’s scenario as text', () => {
     const page = pageOfForms(on('<i>', [{ ...HELD[0], summary: '<script>', guarantee: 'mistyped' }]))
     expect(page).toContain('Other scenarios')
-    expect(page).not.toMatch(/<script>|<i>/)
+    expect(page.match(/<script>|<i>/g)).toEqual(['<script>'])
   })
 })
 
@@ -83,29 +79,5 @@ describe('the terminal table of the guarantees', () => {
       '',
     ])
     expect(formsTable([HELD[4], ...on('other', BROKEN)], false)).toContain('✗ guarantee violated  other    leader')
-  })
-})
-
-describe('the steps in a browser without JavaScript', needs(BROWSER), () => {
-  let browser: Browser
-  beforeAll(async () => {
-    browser = await launchBrowser()
-  })
-  afterAll(() => browser.close())
-
-  it('shows one picture at a time, moves with the arrow keys, and prints all pictures', async () => {
-    const page = await browser.newPage({ javaScriptEnabled: false })
-    await page.setContent(pageOfForms(HELD.slice(0, 1)))
-    const shown = () => page.locator('.stepper caption:visible').allTextContents()
-    expect(await shown()).toEqual(['The logs after step 4'])
-    await page.locator('.step :checked').press('ArrowDown')
-    expect(await shown()).toEqual(['The logs after step 5'])
-    await page.locator('.step').first().click()
-    expect(await shown()).toEqual(['The logs after step 1'])
-    await page.emulateMedia({ media: 'print' })
-    const tops = await Promise.all(
-      (await page.locator('.stepper caption:visible').all()).map((each) => each.boundingBox()),
-    )
-    expect(new Set(tops.map(({ y }) => y)).size).toBe(6)
   })
 })

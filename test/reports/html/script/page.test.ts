@@ -93,10 +93,11 @@ describe('the page of a directed scenario', () => {
     expect(scriptReport({ ...record, facts }, history)).toContain('the key S1 changed before &#39;killed n1&#39;')
   })
 
-  it('loads no resources and contains no script', () => {
+  it('loads no resources and has no script but its player', () => {
     for (const sample of [heldScript(), violatedScript(), stoppedScript()]) {
       const page = pageOf(sample)
-      expect(page).not.toMatch(/<script|<img|<link rel="stylesheet"|https?:\/\//)
+      expect(page.match(/<script.*/g)).toEqual(["<script>'use strict';"])
+      expect(page).not.toMatch(/<img|<link rel="stylesheet"|https?:\/\//)
       expect(page).toContain('default-src &#39;none&#39;')
     }
   })
