@@ -23,10 +23,23 @@ func configure() *raft.Config {
 	return config
 }
 
+// mainLoopTransport declines the library's fast path for heartbeats, so the main loop handles them like any other message.
+// On the fast path, a heartbeat can raise the term under the main loop. See docs/findings/hashicorp-heartbeats.md.
+type mainLoopTransport struct{ *raft.NetworkTransport }
+
+func (mainLoopTransport) SetHeartbeatHandler(func(raft.RPC)) {}
+
+func newTransport() raft.Transport {
+	transport := must(raft.NewTCPTransport(self+raftPort, nil, 3, 10*time.Second, os.Stderr))
+	if os.Getenv("HEARTBEATS") == "fast-path" {
+		return transport
+	}
+	return mainLoopTransport{transport}
+}
+
 func start(config *raft.Config, machine raft.FSM, entries raft.LogStore, votes raft.StableStore) *raft.Raft {
 	snapshots := must(raft.NewFileSnapshotStore("/data", 2, os.Stderr))
-	transport := must(raft.NewTCPTransport(self+raftPort, nil, 3, 10*time.Second, os.Stderr))
-	node := must(raft.NewRaft(config, machine, entries, votes, snapshots, transport))
+	node := must(raft.NewRaft(config, machine, entries, votes, snapshots, newTransport()))
 
 	var members raft.Configuration
 	for _, peer := range peers {
