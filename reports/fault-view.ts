@@ -4,12 +4,15 @@
  * (harness/core/faults/fault.ts).
  */
 import { injectionBeganNs } from '../harness/core/faults/applied-detail.ts'
+import type { HeldLine } from '../harness/core/faults/held-lines.ts'
 import { plainFault } from '../harness/core/plain-words.ts'
+import { kindOfLine } from '../harness/core/plan/line-kinds.ts'
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { nodesText } from './fault-links.ts'
 import { count, listed } from './format.ts'
 import { withNodes } from './plan-steps.ts'
+import { clipped } from './visible.ts'
 
 /** `starting` means that the fault is due but not yet fully applied (see `begunFaults`). */
 export type FaultState = 'in force' | 'not confirmed' | 'not measured' | 'skipped' | 'not applied' | 'starting'
@@ -49,7 +52,8 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
     const asked = target === 'plan' ? (step?.text ?? type) : `${type} ${target}`
     const hit = nodesText(summary, record.ownFamilies)
     // Omit the requested target if it differs from the nodes hit, as in 'flap all (n1, n2)', or if it only repeats them, as for `cut`.
-    const label = withNodes(chosen !== undefined || type === 'cut' ? type : asked, hit)
+    const plain = withNodes(chosen !== undefined || type === 'cut' ? type : asked, hit)
+    const label = summary.held === undefined ? plain : `${type} ${hit} at ${quotedLine(summary.held)}`
     return {
       summary,
       state: faultState(summary),
@@ -63,6 +67,11 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
       label: flapNs === undefined ? label : `${label}, flapping`,
     }
   })
+}
+
+/** Quotes the fixed words of a log line, without its time and its values. */
+export function quotedLine({ line }: HeldLine): string {
+  return `"${clipped(kindOfLine(line)?.name ?? line, 80)}"`
 }
 
 /** A fault on the links of all nodes has no other side, so it acts in both directions whatever its parameters say. */

@@ -112,7 +112,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const room = new Room({ ...given, workload }, out)
   for (const line of [...longRunWarnings(given, families), ...room.forecast()]) sayOnce(progress, line)
   const ports = portsNeeded({ families, plans: rehearsed })
-  const wantsBriefLogs = allowsBriefLogs(given.scenario.timeMs, rehearsed.triggers)
+  const wantsBriefLogs = !ports.includes('lines') && allowsBriefLogs(given.scenario.timeMs, rehearsed.triggers)
   const needs = { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
   const servers = await prepareCluster(system, given.scenario, needs, progress)
   const prepared = { ...given, workload, scenario: servers.spec }

@@ -4,6 +4,7 @@ import type { AsyncCluster } from '../contracts/cluster.ts'
 import { until } from '../contracts/until.ts'
 import { UsageError } from '../core/errors.ts'
 import { dependsOnLeader } from '../core/faults/fault.ts'
+import { asksForSweep } from '../core/plan/log-points.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { electionOf } from '../run/judge/election-of.ts'
 import { leaderFactsIn, plansNeedLeader } from '../scenario/check-plans.ts'
@@ -62,6 +63,7 @@ function needsLeader(run: PreparedRun): boolean {
 function gainsByLeader(run: PreparedRun): boolean {
   const { scenario, system, families, schedule } = run
   const { nemeses, pace, attached } = scenario
+  if (asksForSweep(scenario)) return true
   if (pace !== 'adaptive' || schedule !== undefined || (attached !== undefined && attached.compose === undefined))
     return false
   if (electionOf(run) !== undefined || system.failsOver?.(scenario) === false) return false

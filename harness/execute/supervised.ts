@@ -2,6 +2,7 @@
 import { watchOf } from '../../checkers/compose.ts'
 import type { Watch } from '../contracts/checker.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import { asksForSweep } from '../core/plan/log-points.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import type { BegunRun } from '../run/run-scenario.ts'
 import type { Observer } from './observer.ts'
@@ -13,7 +14,7 @@ const WATCHED_MS = 300_000
 export function supervised(run: BegunRun, room: Room, { wantsEnd }: Observer): BegunRun {
   const { scenario, workload, runtime, store } = run
   const stops = scenario.stopOnViolation === true
-  const isWatched = stops || scenario.timeMs >= WATCHED_MS
+  const isWatched = stops || asksForSweep(scenario) || scenario.timeMs >= WATCHED_MS
   const checker = isWatched && watchOf(workload.checkers, factsOfRun(run), !stops || runtime.kind !== 'sim')
   let isViolated = false
   const note: Watch['note'] = (op) => {
@@ -24,6 +25,7 @@ export function supervised(run: BegunRun, room: Room, { wantsEnd }: Observer): B
   return {
     ...run,
     ...(checker && { watch: { note } }),
+    isViolated: () => isViolated,
     cutAt: ({ index, time }) =>
       wantsEnd?.() ? {} : room.cutAt({ bytes: store.historyBytes, operations: index / 2, timeMs: time / 1e6 }),
     onStatus: (status) => run.onStatus?.({ isViolated, ...status }),

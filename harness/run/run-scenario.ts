@@ -125,6 +125,8 @@ export type BegunRun = StepParts & {
   /** Only the test of a service has these two. */
   readonly serviceSteps?: ServiceSteps
   readonly observer?: RunObserver
+  /** Returns true once the checker that follows the run has seen a violation. */
+  readonly isViolated?: () => boolean
 }
 
 export type RunResult = { readonly record: RunRecord; readonly history: History }
@@ -224,7 +226,12 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
   const steps =
     plans &&
     [...plans.log.steps, ...rememberedSteps(faultSummaries(history), scheduled)].sort((a, b) => a.beganNs - b.beganNs)
-  const exactly = { ...(steps && { steps }), ...(runtime.kind === 'sim' && { scheduled }), timeNs: plans?.endNs }
+  const exactly = {
+    provoking: plans?.sweep?.provoking,
+    ...(steps && { steps }),
+    ...(runtime.kind === 'sim' && { scheduled }),
+    timeNs: plans?.endNs,
+  }
   const comment = planComment(scenario, runtime.kind === 'sim', early.cut !== undefined)
   const drawn = drawnFaults({ ...run, isSimulated: runtime.kind === 'sim' })
   const written = { ...writtenPlan(history, scenario, exactly), ...(drawn.length > 0 && { drawn }) }

@@ -20,7 +20,8 @@ export function seenByActors(
   // A node with a failing disk, or a removed one, already counts as down. Any other exit excuses no outage.
   const charged = servers.exits.filter(({ excuse }) => excuse !== 'disk' && excuse !== 'membership')
   const conditions = actors.conditions.conclude(leaders, history.columns.time.at(-1) ?? 0, charged)
-  const { record: closing, results: closingResults, notChecked } = actors.closing.conclude()
+  const { record: closing, results: closingResults, notChecked: atEnd } = actors.closing.conclude()
+  const notChecked = [...(plans?.sweep?.notChecked ?? []), ...atEnd]
   return {
     closingResults,
     ...(closing.warning && { warnings: [closing.warning] }),
@@ -36,6 +37,7 @@ export function seenByActors(
     circumstances: {
       // Which requests each crash point lost or duplicated is added after the check.
       ...(plans?.search && { crashPoints: withDamage(plans.search.points, []) }),
+      ...(plans?.sweep && { logPoints: plans.sweep.record }),
       ...(liveness && { liveness }),
       ...(notRecovered !== undefined && { notRecovered }),
       ...(conditions && { conditions }),

@@ -8,16 +8,21 @@ import { type History, nemesisOps } from '../core/history/history.ts'
 import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { BETWEEN_GROUPS } from '../core/plan/grammar.ts'
-import { type Action, type FaultAction, type FaultPlan, IT, type PlanStep } from '../core/plan/step.ts'
+import { type Action, type FaultAction, type FaultPlan, IT, type NodeChoice, type PlanStep } from '../core/plan/step.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 
 /** Exact fault timings that the history lacks. A run that was loaded from disk has only `steps`, the log of its plan's steps. */
 export type Exactly = Pick<RunRecord, 'steps'> & {
   readonly timeNs?: number | undefined
+  /** The faults of `--nemesis log-points` that provoked a line, with their targets, such as `leader`. Other runs have none. */
+  readonly provoking?: ReadonlyMap<number, NodeChoice> | undefined
   /** Looks up a fault in the schedule by its id in the history. Only simulated runs have this, since only they keep exact times. */
   scheduled?(fault: number): PlannedFault | undefined
 }
+
+/** In a replay, a line may come this much later than it did in the run, since elections take a random time. */
+const LINE_SLACK_NS = 3e9
 
 type Ops = { planned: FaultOp; applied?: FaultOp; healed?: FaultOp }
 type Fields = { readonly [name: string]: Json }
@@ -49,7 +54,8 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
     // On a real cluster, a slow fault can hold up the next one until the main phase is over.
     if (atNs >= timeNs) return []
     const action = { ...actionOf(ops), ...lasting }
-    return [held === undefined ? { atNs, action } : atHeldLine(action, held, round(held.sinceNs), timeNs)]
+    const step = held === undefined ? { atNs, action } : atHeldLine(action, held, round(held.sinceNs), timeNs)
+    return [exactly.provoking === undefined ? step : onAnyNode(step, exactly.provoking.get(fault), atNs)]
   })
   const body: readonly PlanStep[] =
     steps.length === 0 ? [] : [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }]
@@ -61,6 +67,18 @@ function atHeldLine(action: FaultAction, { node, pattern, flags }: HeldLine, atN
   const when = { on: 'log', pattern, ...(flags && { flags }), nodes: [node], isExact: true } as const
   const isHold = action.do === 'fault' && action.family === hold.type
   return { atNs, when, withinNs: endNs - atNs, action: isHold ? { ...action, nodes: IT, parameters: {} } : action }
+}
+
+/**
+ * Rewrites a step of `--nemesis log-points` for a cluster in which other nodes win the elections. The wait for a line is limited, so
+ * that it does not catch a thread during a later step's fault.
+ */
+function onAnyNode(step: PlanStep, target: NodeChoice | undefined, beganNs: number): PlanStep {
+  const { action, when, atNs = 0 } = step
+  if (action.do !== 'fault') return step
+  if (when?.on !== 'log') return { ...step, action: { ...action, nodes: target ?? action.nodes } }
+  const { nodes: _, ...anywhere } = when
+  return { atNs, when: anywhere, withinNs: beganNs - atNs + LINE_SLACK_NS, action: { ...action, nodes: IT } }
 }
 
 /** Uses a random fault's actual times, as waiting for failover or recovery may shift them. A fault from a plan keeps its planned times. */

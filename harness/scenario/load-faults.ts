@@ -8,6 +8,7 @@ import { crashPointsPlan } from '../core/crash-points.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { AIMED } from '../core/plan/aimed.ts'
+import { LOG_POINTS } from '../core/plan/log-points.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { INLINE } from '../core/plan/text.ts'
@@ -19,7 +20,7 @@ import { isInline, isPlanFile, type ParsedPlan, parsedPlan, parsePlanText, readP
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrustedCode, requireTrustedCommands } from '../plugins/trust.ts'
 import { storedKind } from '../run/store/store.ts'
-import { UNDRAWN } from './aimed-nemesis.ts'
+import { UNDRAWN, UNDRAWN_SWEEP } from './aimed-nemesis.ts'
 import { freeName, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { serviceStepsPlan } from './service-options.ts'
 import { shippedPlans } from './shipped-plans.ts'
@@ -137,6 +138,7 @@ class Loader {
     const value = valueOfItem(item)
     if (value !== undefined) return { plan: value }
     if (item === AIMED) return { plan: UNDRAWN, from: item }
+    if (item === LOG_POINTS) return { plan: UNDRAWN_SWEEP, from: item }
     if (isInline(item)) return this.#inline(item)
     if (isPlanFile(item)) return this.#file(withoutLatest(item))
     const script = scriptOf(item)

@@ -14,6 +14,7 @@ import type { NodeLimits } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { readFields, readOption, type TypedOptions } from '../core/option-rows.ts'
 import { duration, integer, malformed } from '../core/option-values.ts'
+import { LOG_POINTS } from '../core/plan/log-points.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
 import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
@@ -55,7 +56,9 @@ export type RunningCluster = {
 /** Looks up the system and the workload that the options name. `own` holds the fault families of the files that `--nemesis` names. */
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
-  const workload = options.workload === undefined ? defaultWorkload(system) : workloadOfOption(system, options.workload)
+  const isSweep = options.nemesis?.trim() === LOG_POINTS
+  const workload =
+    options.workload === undefined ? defaultWorkload(system, isSweep) : workloadOfOption(system, options.workload)
   return partsWithService(
     partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer),
     options,

@@ -30,6 +30,7 @@ import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { patternGuess } from './event-patterns.ts'
 import { consumerSentences, crashSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
 import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
+import { heldLineCause } from './held-lines.ts'
 import { generalStep, safeSettingsStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
 import { ownCodeCause } from './own-code-cause.ts'
@@ -85,7 +86,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const guessed = () => explainingFaults(record, views, operations, contradiction, copies)
   const pair =
     contradiction && [contradiction.newer, contradiction.later].map(({ index }) => operationView(history, index))
-  const blamed = crashPointCause(record, views)
+  const blamed = crashPointCause(record, views) ?? heldLineCause(record, views, pair ?? operations)
   const faults =
     blamed?.faults ??
     (cause && faultsOfCause(record, views, cause)) ??
@@ -142,7 +143,7 @@ export function diagnosisRows({ what, isExample, why = '', guess = '', next = ''
 
 type Grounds = {
   readonly faults: readonly FaultView[]
-  /** Sentences that say which faults lost or duplicated requests, if `--nemesis crash-points` has found that out. */
+  /** Sentences on the crash points or the log lines that did the damage, or may have. */
   readonly ofFaults: readonly string[] | undefined
   readonly evidence: readonly string[]
   readonly promises: readonly string[]
@@ -151,8 +152,12 @@ type Grounds = {
 /** Explains the violation. Faults are listed by time and node alone, so if no evidence links them to it, the text says that first. */
 function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView[], grounds: Grounds): string {
   const { faults, ofFaults, evidence, promises } = grounds
+  const atLines = record.crashPoints === undefined ? ofFaults : undefined
   if (lead.cause !== undefined)
-    return [lead.cause, ...(witness.length === 0 ? [] : [...promises, ...faultSentences(record, faults)])].join(' ')
+    return [
+      lead.cause,
+      ...(witness.length === 0 ? (atLines ?? []) : [...promises, ...(atLines ?? faultSentences(record, faults))]),
+    ].join(' ')
   // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
   const isAllowed = promises.length > defectSentences(record.scenario).length
   const isExplained =
@@ -189,7 +194,8 @@ function transactionDiagnosis(
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
   const views = faultViews(record).map(fromItsBeginning)
   const guessed = explainingFaults(record, views, operations, undefined, undefined)
-  const faults = withDataLoss(record, views, guessed, lead.anomaly.name, operations)
+  const blamed = heldLineCause(record, views, operations)
+  const faults = blamed?.faults ?? withDataLoss(record, views, guessed, lead.anomaly.name, operations)
   const isPromisedLevel = (record.scenario.settings['check'] ?? 'promised') === 'promised'
   const { sentences, rows } = unpromised(record, faults, lead.anomaly.name, operations, isPromisedLevel)
   const why = [
@@ -200,7 +206,7 @@ function transactionDiagnosis(
       : []),
     ...monitorSentences(record),
     ...levelSentences(record),
-    ...(faults.length === 0 ? ['No fault was in force.'] : faultSentences(record, faults)),
+    ...(faults.length === 0 ? ['No fault was in force.'] : (blamed?.sentences ?? faultSentences(record, faults))),
     ...sentences,
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')

@@ -3,7 +3,7 @@ import type { DeclaredFamily } from '../../harness/core/results/declared.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { knownFamily } from '../../nemesis/index.ts'
 import { linkSentence } from '../fault-links.ts'
-import type { FaultView } from '../fault-view.ts'
+import { type FaultView, quotedLine } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { partitionOf, partitionText } from './partition.ts'
@@ -11,7 +11,17 @@ import { partitionOf, partitionText } from './partition.ts'
 type Run = Pick<RunRecord, 'scenario' | 'declared' | 'ownFamilies' | 'isLeaderInferred'>
 
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
-export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
+export function faultSentence(fault: FaultView, run: Run): string {
+  const { summary, startNs = 0, endNs = 0 } = fault
+  const { held } = summary
+  if (held === undefined) return plainSentence(fault, run)
+  const line = `the log line ${quotedLine(held)}`
+  if (summary.type === 'hold')
+    return `A thread of ${held.node} was held at ${line} from ${seconds(startNs)} to ${seconds(endNs)}.`
+  return `${plainSentence(fault, run)} ${held.node} had just reached ${line}.`
+}
+
+function plainSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run): string {
   const { scenario } = run
   const { type, nodes, target, chosen, beganNs, flapNs } = summary
   const family = familyIn(run, type)

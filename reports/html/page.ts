@@ -27,6 +27,7 @@ import { hasInside, insideSections } from './inside/section.ts'
 import { BAND_COLOURS } from './lanes.ts'
 import { leadershipSection } from './leadership.ts'
 import { LIFE_STYLE } from './life-lines/life-style.ts'
+import { logPointSection } from './log-points.ts'
 import type { Markup } from './markup.ts'
 import { files, leftOut } from './notes.ts'
 import { overview } from './overview.ts'
@@ -69,6 +70,7 @@ export function htmlReport(
         banner(record, history, faults, colour, { folder, hasPlanFile, command }),
         crashPointSection(record),
         findings(record, history, faults, colour, logs),
+        logPointSection(record),
         allowedAnomalies(record, history),
         leadershipSection(record, history, faults, colour),
       ],

@@ -27,6 +27,7 @@ import { count, counted, seconds, wrapped } from '../format.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
+import { sweepRows } from '../log-points.ts'
 import { outageRows } from '../outage-sentences.ts'
 import { hasFaults, isPlanInDoubt, isWorthShrinking, momentsText, NOTABLE_NS, stepSummary } from '../plan-steps.ts'
 import { riskReport, trialSentence } from '../risk-sentences.ts'
@@ -186,6 +187,7 @@ function wallTimeLines({ timings }: RunRecord, paint: Paint): readonly string[] 
 /** Lists a plan's steps or crash points. The list needs the whole width, so it starts under the column of labels. */
 function planLines(record: RunRecord, height: number, paint: Paint, isShort = false): readonly string[] {
   if (isShort && fixedSteps(record).length > 0) return []
+  if (record.logPoints !== undefined) return shortLines(sweepRows(record, isShort), 0, paint)
   const points = pointsSummary(record)
   if (points !== undefined) {
     const worst = worstPointRow(record)

@@ -7,6 +7,7 @@ import { dashed, type NamedRow, type OptionName, rowsIn } from '../../harness/co
 import { VERDICTS } from '../../harness/core/option-values.ts'
 import { CELLS } from '../../harness/core/options.ts'
 import { AIMED } from '../../harness/core/plan/aimed.ts'
+import { LOG_POINTS } from '../../harness/core/plan/log-points.ts'
 import { RISKS, SAFE_RISKS } from '../../harness/core/results/risks.ts'
 import { SCENARIOS } from '../../harness/directed/index.ts'
 import { shippedPlans } from '../../harness/scenario/shipped-plans.ts'
@@ -27,6 +28,7 @@ export const SHIPPED_NAMES = {
     'none',
     ...BUILT_IN_FAMILIES.map(({ type }) => type),
     AIMED,
+    LOG_POINTS,
     CRASH_POINTS,
     RISKS,
     SAFE_RISKS,

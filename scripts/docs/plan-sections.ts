@@ -48,6 +48,8 @@ export function shippedPlansSection(): string {
       const { name, summary = '' } = loadPlanFile(join(SHIPPED, file))
       return [`[${code(name)}](../../nemesis/plans/${file})`, plain(summary)]
     })
-  const drawn = 'The plan [`aimed`](../reference/random-faults.md#aim-faults-at-rare-events) is drawn from the seed.'
+  const drawn =
+    'The plan [`aimed`](../reference/random-faults.md#aim-faults-at-rare-events) is drawn from the seed, ' +
+    'and [`log-points`](../reference/log-points.md) is made from what the servers log.'
   return `\n## Shipped plans\n\nThese run by name, as in \`--nemesis failover\`. ${drawn}\n\n${markdownTable(['plan', 'what it does'], rows)}`
 }

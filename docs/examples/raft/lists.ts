@@ -6,11 +6,25 @@ export default defineSystem({
   image: { dockerfile: './Dockerfile' },
   port: 8080,
   options: {
-    heartbeats: { summary: "fast-path is the library's default", values: ['main-loop', 'fast-path'], default: 'main-loop' },
+    heartbeats: {
+      summary: "fast-path is the library's default",
+      values: ['main-loop', 'fast-path'],
+      default: 'main-loop',
+    },
   },
   start: ({ nodes, settings }, node) => ({
-    environment: { NAME: node.address, PEERS: nodes.map(({ address }) => address).join(), HEARTBEATS: String(settings['heartbeats']) },
+    environment: {
+      NAME: node.address,
+      PEERS: nodes.map(({ address }) => address).join(),
+      HEARTBEATS: String(settings['heartbeats']),
+    },
     data: ['/data'],
   }),
-  client: httpClient({ read: 'GET /kv/{key}', append: 'POST /append/{key} {value}', status: 'GET /status', refused: [421] }),
+  client: httpClient({
+    read: 'GET /kv/{key}',
+    write: 'PUT /kv/{key} {value}',
+    append: 'POST /append/{key} {value}',
+    status: 'GET /status',
+    refused: [421],
+  }),
 })

@@ -9,6 +9,7 @@ import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { UsageError } from '../../core/errors.ts'
 import { inPlainWords } from '../../core/plain-words.ts'
+import { asksForSweep, SWEEP_LIMIT_NS } from '../../core/plan/log-points.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { riskSentence } from '../../core/results/risks.ts'
@@ -29,6 +30,9 @@ import { print, printMessage } from '../terminal/output.ts'
 /** A plan that repeats forever can have thousands of steps. `--json` has them all. */
 const ROWS_MAX = 200
 
+const SWEEP_TEXT =
+  '  The run provokes restarts, elections and catch-ups, and learns the kinds of line that the servers log.\n' +
+  '  It then holds a thread at each kind in turn, and in a second pass kills the server there.\n'
 const SEARCH_TEXT = `  The crash points depend on the links that the run observes in its first seconds.
   For each link, direction and victim, the run drops the packets of that direction
   for --stall-time, kills the victim, heals, and waits until the application works.
@@ -118,12 +122,14 @@ async function trialsPreview(
 }
 
 function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks }: DryRun): string {
+  const isSweep = asksForSweep(scenario)
   const { name, seed, timeMs, untilPlansEnd, plans } = scenario
   const time = formatDurationMs(timeMs)
   const steps = plans?.flatMap(({ from = '' }) => serviceStepsPlan(from)?.serviceSteps ?? []) ?? []
-  const length = untilPlansEnd
-    ? `at least ${time}, until ${formatDurationMs(SETTLE_NS / 1e6)} after the last step`
-    : time
+  const openLength = isSweep
+    ? `until each kind of line has been tried, or for about ${SWEEP_LIMIT_NS / 60e9} minutes`
+    : `at least ${time}, until ${formatDurationMs(SETTLE_NS / 1e6)} after the last step`
+  const length = untilPlansEnd ? openLength : time
   const rows = timeline.slice(0, ROWS_MAX).map(rowOf)
   const isSearch = plans?.some(({ from }) => from?.split(':')[0] === CRASH_POINTS) === true
   const notes = [
@@ -131,7 +137,7 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
       ? [`${timeline.length - ROWS_MAX} more lines are left out. --json prints all.`]
       : []),
     ...(isEndless ? ['A step repeats until the run ends.'] : []),
-    ...(plans === undefined || isSearch || steps.length > 0
+    ...(plans === undefined || isSearch || isSweep || steps.length > 0
       ? []
       : ['Nodes that depend on a role or a trigger are examples.']),
     ...(timeline.some(({ did }) => did === 'trigger')
@@ -148,8 +154,8 @@ function timelineText({ scenario, timeline, leftOut, isEndless, warnings, risks 
     ...(risks ? riskLines({ risks }) : []).map((line) => pasteable(`warning: ${line}`)),
     'Nothing was started.',
   ]
-  const faults =
-    rows.length === 0 ? (isSearch ? SEARCH_TEXT : '  no faults\n') : table([['time', 'step', 'nodes', 'from'], ...rows])
+  const withoutRows = isSweep ? SWEEP_TEXT : isSearch ? SEARCH_TEXT : '  no faults\n'
+  const faults = rows.length === 0 ? withoutRows : table([['time', 'step', 'nodes', 'from'], ...rows])
   const safety = scenario.configuration?.safety?.map(({ name, value, origin }) => [name, value, origin]) ?? []
   const settings = safety.length === 0 ? '' : `${table([['setting', 'value', 'from'], ...safety])}\n`
   if (steps.length > 0)

@@ -3,6 +3,7 @@
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Steering } from '../../core/outages/steering.ts'
+import type { SweepSetting } from '../../core/plan/log-points.ts'
 import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
 import type { ServiceNode } from '../../core/results/crash-points.ts'
@@ -13,6 +14,7 @@ import type { InForce, PlansBeside } from '../nemesis-script.ts'
 import type { Stage } from './actions.ts'
 import { PlanFaults } from './faults.ts'
 import { dropResult, Interpreter } from './interpreter.ts'
+import { LineSweep } from './line-sweep.ts'
 import { Mistake } from './mistake.ts'
 import { trueTarget } from './node-choice.ts'
 import { PointSearch } from './point-search.ts'
@@ -47,6 +49,8 @@ export type PlanSetting = {
   readonly serviceSteps?: ServiceSteps | undefined
   /** How long each crash point stalls its link, if the user chose a time. */
   readonly stallNs?: number | undefined
+  /** Returns true once the run is known to be invalid. `--nemesis log-points` then tries no further line. */
+  readonly isViolated?: (() => boolean) | undefined
   /** The source of made-up trigger events during a dry run of the plans. */
   readonly rehearsed?: EventSource
 }
@@ -73,6 +77,7 @@ export class PlanRunner implements PlansBeside {
   readonly #stage: Stage
   readonly #episodes: Episode[] = []
   #search: PointSearch | undefined
+  #sweep: LineSweep | undefined
   #work: WorkWatch | undefined
   #isStopped = false
   #endedNs: number | undefined
@@ -115,6 +120,11 @@ export class PlanRunner implements PlansBeside {
     return this.#search
   }
 
+  /** The progress of `--nemesis log-points`. It is absent for other plans. */
+  get sweep(): Pick<LineSweep, 'record' | 'notChecked' | 'doing' | 'provoking'> | undefined {
+    return this.#sweep
+  }
+
   /** The leaders that the trigger `new-leader` has seen. It polls far more often than the run itself does. */
   get leaders(): readonly Fired[] {
     return this.#triggers.leaders
@@ -132,7 +142,8 @@ export class PlanRunner implements PlansBeside {
   /** Starts watching for the events that the fault plans wait for (found by a dry run), then starts all plans concurrently. */
   start(plans: readonly FaultPlan[], triggers: readonly Trigger[]): void {
     this.arm(triggers)
-    this.log.isAimed = plans.some(({ isAimed }) => isAimed === true)
+    // A sweep says by itself if it has hit nothing.
+    this.log.isAimed = plans.some(({ isAimed, sweep }) => isAimed === true && sweep === undefined)
     const { background } = this.interpreter
     for (const plan of plans) background.spawn(this.#taskOf(plan))
     this.#host.spawn(background.join(), () => {
@@ -172,6 +183,7 @@ export class PlanRunner implements PlansBeside {
     const { interpreter, log } = this
     const { application, serviceSteps } = this.#setting
     if (plan.serviceSteps && serviceSteps) return serviceSteps.taskOf(plan, this.#stage, interpreter)
+    if (plan.sweep !== undefined && !this.#stage.isRehearsal) return this.#sweepOf(plan, plan.sweep)
     const scope = new Scope(plan)
     if (plan.crashPoints === undefined || application === undefined)
       return dropResult(interpreter.body(plan.body, scope))
@@ -187,6 +199,20 @@ export class PlanRunner implements PlansBeside {
       stallNs: this.#setting.stallNs,
     })
     return this.#search.run(plan.crashPoints)
+  }
+
+  #sweepOf(plan: FaultPlan, sweep: SweepSetting): Task {
+    const { untilPlansEnd, isViolated } = this.#setting
+    this.#sweep = new LineSweep({
+      stage: this.#stage,
+      interpreter: this.interpreter,
+      plan,
+      sweep,
+      isOpenEnded: untilPlansEnd === true,
+      episode: () => this.episode(),
+      isViolated: () => isViolated?.() === true,
+    })
+    return this.#sweep.run()
   }
 
   /** Feeds an op to the triggers and to the trackers of progress. The caller must pass every op of the history. */

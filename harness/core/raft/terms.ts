@@ -27,3 +27,16 @@ export type Terms = {
   /** Why the last unsuccessful request failed. */
   readonly problem?: string
 }
+
+/** Returns the first two spans in which different nodes led the same term. A single answer proves nothing, so it does not count. */
+export function rivalClaims(terms: Terms | undefined): readonly [first: TermSpan, second: TermSpan] | undefined {
+  const { spans = [], untilNs = Infinity } = terms ?? {}
+  const firstOfTerm = new Map<number, TermSpan>()
+  for (const span of spans) {
+    if (span.role !== 'leader' || span.answers < 2 || span.fromNs >= untilNs) continue
+    const first = firstOfTerm.get(span.term) ?? span
+    if (first.node !== span.node) return [first, span]
+    firstOfTerm.set(span.term, first)
+  }
+  return undefined
+}

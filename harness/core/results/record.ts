@@ -24,6 +24,7 @@ import type { ExitRecord } from './exits.ts'
 import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
+import type { LogPointsRecord } from './log-points.ts'
 import type { RiskTrials, RiskWarnings } from './risks.ts'
 import type { ServiceRecord } from './service.ts'
 import type { StepRecord, WaitRecord } from './step-record.ts'
@@ -108,6 +109,8 @@ export type RunRecord = {
   readonly links?: readonly ServiceLink[]
   /** The outcomes of `--nemesis crash-points`. */
   readonly crashPoints?: CrashPointsRecord
+  /** The kinds of line that `--nemesis log-points` learned and tried. */
+  readonly logPoints?: LogPointsRecord
   /** What became of the user's service, in a run with `--app`. */
   readonly app?: ServiceRecord
   /** The outages and the successes over the whole run. It is absent for elections, and in the records of earlier releases. */
@@ -227,6 +230,7 @@ export const CIRCUMSTANCES = [
   'waits',
   'links',
   'crashPoints',
+  'logPoints',
   'app',
 ] as const
 

@@ -38,13 +38,13 @@ export function scaled({ faults, timeNs, ...rest }: Timeline, share: number): Ti
 /** Shortens one fault to the fraction `share` of its duration, keeping its beginning or end, and cuts the freed time from the run. */
 export function withPartOf(timeline: Timeline, fault: TimedFault, share: number, kept: 'beginning' | 'end'): Timeline {
   const forNs = partOf(fault, share)
-  const atNs = kept === 'beginning' ? fault.atNs : endOf(fault) - forNs
+  const atNs = kept === 'beginning' ? fault.atNs : fault.atNs + fault.forNs - forNs
   return tightened(replaced(timeline, fault, { ...fault, atNs, forNs }), longestGapNs(timeline))
 }
 
 /** Returns one fault schedule for each node that `fault` hits, in which it hits only that node. The leader's comes first. */
 export function withOneNodeOf(timeline: Timeline, fault: TimedFault): readonly Timeline[] {
-  if (fault.action.do !== 'fault') return []
+  if (fault.action.do !== 'fault' || fault.waits !== undefined) return []
   const { was: _, ...action } = fault.action
   const nodes = nodesOf(action).toSorted((a, b) => Number(b === fault.led?.leader) - Number(a === fault.led?.leader))
   return nodes.map((node) => replaced(timeline, fault, { ...fault, action: { ...action, nodes: node } }))

@@ -9,6 +9,7 @@ import { unknownName } from '../../core/nearest.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { planText } from '../../core/plan/write.ts'
+import { rivalClaims } from '../../core/raft/terms.ts'
 import { scenarioName } from '../../core/replay-command.ts'
 import { ASSERTION_FAILED } from '../../core/results/assertion.ts'
 import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.ts'
@@ -57,7 +58,6 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     )
   const stored = await prepareStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { record, history } = recorded(run)
-  const all = record.results.flatMap(({ anomalies }) => anomalies)
   const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
   const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
   if (anomaly.name === ASSERTION_FAILED)
@@ -82,13 +82,21 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     isSimulated,
     anomaly,
     timeline: original,
-    witnesses: all
-      .filter((each) => namesOf(each).includes(anomaly.name))
-      .map(({ ops }) => ops.map((index) => history.op(index)))
-      .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) }))),
+    witnesses: witnessesOf(anomaly, record, history),
     planOf,
     runOf: (timeline) => withPlan(stored, planOf(timeline), stops),
   }
+}
+
+/** A second leader of a term has no operations as its witness, but marks the time at which the damage began. */
+function witnessesOf({ name }: FoundAnomaly, { results, terms }: RunRecord, history: History): Witnesses {
+  const [, rival] = rivalClaims(terms) ?? []
+  const ofOperations = results
+    .flatMap(({ anomalies }) => anomalies)
+    .filter((each) => namesOf(each).includes(name))
+    .map(({ ops }) => ops.map((index) => history.op(index)))
+    .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) })))
+  return rival === undefined ? ofOperations : [[{ timeNs: rival.fromNs, node: rival.node }], ...ofOperations]
 }
 
 function shapeOf({ scenario, families }: PreparedRun): RoleContext {

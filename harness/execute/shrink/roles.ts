@@ -29,8 +29,8 @@ function sideBySide(steps: readonly PlanStep[]): readonly PlanStep[] {
   return steps.length < 2 ? steps : [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }]
 }
 
-function stepOf({ atNs, forNs }: TimedFault, action: FaultAction): PlanStep {
-  return { atNs, action: { ...action, forNs } }
+function stepOf({ atNs, forNs, waits }: TimedFault, action: FaultAction): PlanStep {
+  return { atNs, ...waits, action: { ...action, forNs } }
 }
 
 class Roles {
@@ -47,7 +47,7 @@ class Roles {
     const { action, atNs } = fault
     const hit = nodesOf(action)
     // A slow fault runs in the background, so as not to delay the next. Its nodes are picked beforehand, since later steps may use them.
-    const isSlow = this.#cluster.takesTime(action)
+    const isSlow = fault.waits !== undefined || this.#cluster.takesTime(action)
     const stepWith = (choiceOf: (nodes: readonly string[]) => NodeChoice): PlanStep => ({
       ...stepOf(fault, withNodes(action, choiceOf)),
       ...(isSlow && { isBackground: true }),
@@ -77,8 +77,9 @@ class Roles {
 
   /** Returns the name by which the plan knows a node, if any. A node elected since then has none, as a replay may elect another. */
   #knownName(node: string, { led }: TimedFault): string | undefined {
-    const { kindOf } = this.#cluster
-    if (led === undefined || kindOf(node) !== kindOf(led.leader)) return node
+    const { nodes, kindOf } = this.#cluster
+    // A word such as `it` or `leader` needs no name.
+    if (led === undefined || !nodes.includes(node) || kindOf(node) !== kindOf(led.leader)) return node
     const earlier = this.#chosen.get(node)
     if (earlier === undefined) return undefined
     return node === led.leader && earlier.fault.led?.timeNs !== led.timeNs ? undefined : this.#nameOf(earlier)

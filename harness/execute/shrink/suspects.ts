@@ -1,5 +1,5 @@
 /** Guesses which faults caused an anomaly, from the times and nodes of the operations in its witnesses. */
-import { tightened } from './edits.ts'
+import { GAP_NS, tightened } from './edits.ts'
 import { endOf, inOrder, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
 
 /** The time and node of one operation that shows the anomaly. */
@@ -12,6 +12,9 @@ export type Witnesses = readonly (readonly Symptom[])[]
 const NEAR_NS = 1e9
 /** A fault that begins this long after an operation can still lose its effect, as a kill loses a write. */
 const AFTERMATH_NS = 2e9
+/** `--nemesis log-points` sets its trap at most this long before the provoking fault begins, or before it ends. */
+const PROVOKING_NS = 0.5e9
+const REPEATS_MAX = 5
 const SINGLES_MAX = 3
 const GROUP_SIZES = [2, 3, 5]
 
@@ -54,7 +57,23 @@ export function guesses(timeline: Timeline): readonly Timeline[] {
   const suspects = mostSuspectFirst(timeline.faults)
   const singles = suspects.slice(0, SINGLES_MAX).flatMap((fault) => [[fault], ...onLeader(fault)])
   const groups = GROUP_SIZES.map((size) => inOrder(suspects.slice(0, size)))
-  return [[], ...singles, ...groups].map((faults) => tightened({ ...timeline, faults }))
+  return [...provoked(suspects), [], ...singles, ...groups].map((faults) => tightened({ ...timeline, faults }))
+}
+
+/**
+ * Returns the likeliest faults at log lines, each with the faults around its start, since a rare line comes only if something provokes
+ * it. A race does visible damage only now and then, so each is repeated, as long as that leaves fewer faults than there were.
+ */
+function provoked(suspects: readonly TimedFault[]): readonly (readonly TimedFault[])[] {
+  const { atLines = [], others = [] } = Object.groupBy(suspects, ({ waits }) => (waits ? 'atLines' : 'others'))
+  return atLines.slice(0, SINGLES_MAX).map((fault) => {
+    const isBeside = (other: TimedFault) =>
+      other.atNs <= fault.atNs + PROVOKING_NS && endOf(other) >= fault.atNs - PROVOKING_NS
+    const trial = inOrder([fault, ...others.filter(isBeside)])
+    const periodNs = Math.max(...trial.map(endOf)) - Math.min(...trial.map(({ atNs }) => atNs)) + GAP_NS
+    const length = Math.max(1, Math.min(REPEATS_MAX, Math.floor((suspects.length - 1) / trial.length)))
+    return Array.from({ length }, (_, i) => trial.map((each) => ({ ...each, atNs: each.atNs + i * periodNs }))).flat()
+  })
 }
 
 /**
@@ -63,7 +82,7 @@ export function guesses(timeline: Timeline): readonly Timeline[] {
  */
 function onLeader(fault: TimedFault): readonly (readonly TimedFault[])[] {
   const { action, led } = fault
-  if (action.do !== 'fault' || led === undefined) return []
+  if (action.do !== 'fault' || led === undefined || fault.waits !== undefined) return []
   const { was: _, ...rest } = action
   return [[{ ...fault, action: { ...rest, nodes: led.leader } }]]
 }

@@ -1,5 +1,5 @@
 /** A timeline is a plan as the shrinker sees it: a flat list of faults, each with its time, its length and the nodes that it hit. */
-import type { FaultAction, FaultPlan, NodeChoice, PlanStep } from '../../core/plan/step.ts'
+import { type FaultAction, type FaultPlan, type NodeChoice, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
 import type { LeaderSeen } from '../../core/results/record.ts'
 import type { PlanSize } from '../../core/results/shrunk-plan.ts'
 
@@ -8,6 +8,8 @@ export type TimedFault = {
   readonly forNs: number
   /** The fault, with its nodes given by name. The action's own `forNs` is ignored. */
   readonly action: FaultAction
+  /** A fault at a log line waits for that line from `atNs` on, and `forNs` counts from the line. */
+  readonly waits?: Required<Pick<PlanStep, 'when' | 'withinNs'>>
   /** The node that led when the fault began in the original run, and since when. It is absent if no leader was seen. */
   readonly led?: LeaderSeen
   /** The higher this number, the more likely the fault caused the anomaly. */
@@ -24,10 +26,11 @@ export type Timeline = {
 
 /** Flattens the plan that a run of `timeNs` wrote. Faults that were skipped hit no node, and are left out. */
 export function timelineOf(written: FaultPlan, timeNs: number, leaders: readonly LeaderSeen[]): Timeline {
-  const faults = stepsIn(written.body).flatMap(({ action, atNs = 0 }): TimedFault[] => {
+  const faults = stepsIn(written.body).flatMap(({ action, atNs = 0, when, withinNs = WITHIN_NS }): TimedFault[] => {
     if ((action.do !== 'fault' && action.do !== 'cut') || nodesOf(action).length === 0) return []
     const led = leaderAt(atNs, action, leaders)
-    return [{ atNs, forNs: action.forNs ?? Math.max(1, timeNs - atNs), action, ...(led && { led }), suspicion: 0 }]
+    const forNs = action.forNs ?? Math.max(1, timeNs - atNs)
+    return [{ atNs, forNs, action, ...(when && { waits: { when, withinNs } }), ...(led && { led }), suspicion: 0 }]
   })
   return { faults: inOrder(faults), timeNs, isByRole: false }
 }
@@ -50,8 +53,9 @@ export function inOrder(faults: readonly TimedFault[]): readonly TimedFault[] {
   return faults.toSorted((a, b) => a.atNs - b.atNs)
 }
 
-export function endOf({ atNs, forNs }: TimedFault): number {
-  return atNs + forNs
+/** Returns the latest time at which the fault may end. */
+export function endOf({ atNs, forNs, waits }: TimedFault): number {
+  return atNs + (waits?.withinNs ?? 0) + forNs
 }
 
 export function nodesOf(action: FaultAction): readonly string[] {

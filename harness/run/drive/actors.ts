@@ -13,6 +13,7 @@ import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isFaultChange, isPhaseOp, type Op } from '../../core/history/op.ts'
 import { steeringOf } from '../../core/outages/steering.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
+import { rivalClaims } from '../../core/raft/terms.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
 import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
@@ -71,6 +72,7 @@ export type Drive = {
 type OnServers = Pick<ClosingParts, 'keptClients' | 'leaders'> & {
   readonly drawFor?: DrawFor
   readonly serviceSteps?: ServiceSteps
+  readonly isViolated?: () => boolean
 }
 
 export function createActors(
@@ -93,7 +95,7 @@ export function createActors(
   const progress = new Progress(
     plannedEndNs,
     nemesis,
-    () => (plans?.search ?? parts.serviceSteps)?.doing,
+    () => (plans?.search ?? plans?.sweep ?? parts.serviceSteps)?.doing,
     (value) => workload.awaited?.(value),
     overtime,
     () => closing.awaited,
@@ -171,7 +173,7 @@ function outageActors(
 }
 
 function runnerOf(
-  { scenario, workload, families, runtime, serviceSteps }: ActorParts & OnServers,
+  { scenario, workload, families, runtime, serviceSteps, isViolated, leaders }: ActorParts & OnServers,
   host: Host,
 ): PlanRunner {
   const { roles, seed, timeMs, untilPlansEnd, toleranceMs, stallMs } = scenario
@@ -181,6 +183,7 @@ function runnerOf(
     application: { services: servicesOf(scenario), consumers },
     instances: instancesOf(scenario),
     serviceSteps,
+    isViolated: () => isViolated?.() === true || rivalClaims({ spans: leaders?.terms?.() ?? [] }) !== undefined,
     steering: steeringOf(workload.schema, runtime.kind !== 'sim'),
     roles,
     hasLeader: runtime.hasLeader,

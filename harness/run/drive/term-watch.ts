@@ -11,6 +11,9 @@ import type { Observed, RunObserver } from '../../observers/run-observer.ts'
 import { Clients } from './clients.ts'
 
 const PAUSE_MS = 50
+/** A node whose thread was held may act on outdated beliefs for only a few milliseconds, so it is asked without a pause for this long. */
+const CLOSE_NS = 500e6
+const NO_SPAN = -1
 const QUOTED = { roles: 6, characters: 40 }
 const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
 const LOSES_SYNCED_DATA = ['data wipe', 'data restore', 'disk lie', 'disk flip', 'disk truncate']
@@ -32,6 +35,11 @@ class TermWatch implements RunObserver {
   readonly #stopped = new AbortController()
   /** These nodes are not asked, because another node may have got the address of a dead one. */
   readonly #dead = new Set<string>()
+  /**
+   * The nodes that have a held thread, or had one just now. That thread may have changed the term and not yet the role, so the answers
+   * during a hold do not count, and neither does their repetition until `untilNs`.
+   */
+  readonly #held = new Map<string, { status?: string; untilNs: number }>()
   readonly #clockNs: () => number
   #zeroNs = 0
   #polling: Promise<unknown> | undefined
@@ -67,8 +75,31 @@ class TermWatch implements RunObserver {
     if (LOSES_SYNCED_DATA.includes(`${step.port} ${step.do}`)) this.terms.untilNs ??= this.#nowNs()
     const dead = step.port === 'process' && step.do !== 'pause' && step.do !== 'resume' ? step.nodes : []
     for (const node of dead) this.#dead.add(node)
+    if (step.port === 'lines') await this.#noteHold(step)
     await ports.perform(step)
     if (step.do === 'start') for (const node of dead) this.#dead.delete(node)
+  }
+
+  async #noteHold(step: PortStep & { readonly port: 'lines' }): Promise<void> {
+    if (step.do === 'hold') for (const node of step.nodes) this.#held.set(node, { untilNs: Infinity })
+    if (step.do !== 'free') return
+    for (const node of step.nodes) this.#held.set(node, { ...this.#held.get(node), untilNs: this.#nowNs() + CLOSE_NS })
+    // The thread stays held until the pause between two requests is over.
+    await sleep(PAUSE_MS)
+  }
+
+  #isClose(node: string): boolean {
+    const { untilNs = 0 } = this.#held.get(node) ?? {}
+    return this.#nowNs() < untilNs && untilNs < Infinity
+  }
+
+  /** Returns true if this answer may show a state that a held thread has changed only in part. */
+  #isHeldState(node: string, { value }: Completion): boolean {
+    const held = this.#held.get(node)
+    if (held === undefined || !isStatus(value) || this.#nowNs() >= held.untilNs) return false
+    const status = `${value.term} ${value.role}`
+    if (held.untilNs === Infinity) held.status = status
+    return held.status === status
   }
 
   /** A node has one request in flight at a time, so the order of its answers is the order of its states. */
@@ -76,26 +107,32 @@ class TermWatch implements RunObserver {
     const { signal } = this.#stopped
     const clients = new Clients({ open: () => this.cluster.open(node, 'probe') })
     let open: number | undefined
-    await until({ withinMs: Infinity, everyMs: PAUSE_MS }, async () => {
-      if (signal.aborted) return true
+    const ask = async (): Promise<boolean> => {
       const [last, sentNs] = [open, this.#nowNs()]
       open = undefined
       const done = (answer: Completion) => {
-        if (!signal.aborted && !this.#dead.has(node)) open = this.#note(node, answer, sentNs, last)
+        if (signal.aborted || this.#dead.has(node)) return
+        open = this.#isHeldState(node, answer) ? NO_SPAN : this.#note(node, answer, sentNs, last)
       }
       if (!this.#dead.has(node))
         await clients.call({ ...CALL, node }, done, signal).catch((error: unknown) => {
           this.terms.problem = messageOf(error).slice(0, 300)
         })
+      return open !== undefined
+    }
+    await until({ withinMs: Infinity, everyMs: PAUSE_MS }, async () => {
+      if (signal.aborted) return true
+      let isAnswered = await ask()
+      while (isAnswered && this.#isClose(node)) isAnswered = await ask()
       // A failure may have cost a new client process, so the next request waits longer.
-      if (open === undefined) await sleep(3 * PAUSE_MS)
+      if (!isAnswered) await sleep(3 * PAUSE_MS)
       return false
     })
     await clients.close()
   }
 
   /** Extends the span at the index `last` or begins a new one, and returns its index. Throws unless the answer is a status. */
-  #note(node: string, { type, value, error }: Completion, sentNs: number, last = -1): number {
+  #note(node: string, { type, value, error }: Completion, sentNs: number, last = NO_SPAN): number {
     if (type !== 'ok') throw new Error(error?.message || type)
     if (!isStatus(value)) throw new Error('its value was not of the form {"term": 3, "role": "leader"}')
     this.terms.roles = [...new Set(this.terms.roles).add(value.role.slice(0, QUOTED.characters))].slice(0, QUOTED.roles)

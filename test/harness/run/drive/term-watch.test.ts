@@ -63,6 +63,28 @@ it('ignores what comes from the address of a dead node', async () => {
   expect((await watched(whileDead, says(3, 'follower'))).spans).toMatchObject([{ term: 3 }])
 })
 
+const lines = (action, answer) => async (ports) => {
+  await ports.perform({ port: 'lines', do: action, nodes: ['n1'] })
+  return answer()
+}
+
+it('does not believe a state that a held thread may have changed only in part', async () => {
+  const follows = says(2, 'follower')
+  const { spans } = await watched(lines('hold', LEADS), LEADS, lines('free', LEADS), LEADS, follows, follows)
+  expect(spans).toMatchObject([{ role: 'follower', answers: 2 }])
+})
+
+it('asks a released node without a pause, so that it sees a leader that lasts for no timer tick', async () => {
+  let isOver = false
+  const briefly = () => (isOver ? says(2, 'follower') : LEADS)()
+  const released = () => {
+    setTimeout(() => (isOver = true))
+    return LEADS()
+  }
+  const { spans } = await watched(lines('hold', says(2, 'follower')), lines('free', released), briefly)
+  expect(spans).toMatchObject([{ role: 'leader', answers: 2 }])
+})
+
 it('asks only a client that declares its status, and is pinned to its node', async () => {
   expect(termWatchOf({}, defined({ functions: ['status'] }), {}, () => 0)).toBeUndefined()
   const client = Object.assign(() => ({}), { reportsStatus: true })

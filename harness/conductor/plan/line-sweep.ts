@@ -1,0 +1,287 @@
+/**
+ * Implements `--nemesis log-points`. It provokes elections, restarts and catch-ups to learn the kinds of line, and then tries one kind
+ * at a time. line-book.ts chooses the trials. The cluster recovers between them, so that the time of any damage points to a line.
+ *
+ *     provoking fault   [kill leader]
+ *     trap at the line            [..........]
+ *     hold                                   [two failover times]
+ *                                                                [until a write succeeds and all nodes answer]
+ */
+import { hideSecrets } from '../../core/hide-secrets.ts'
+import { listed } from '../../core/listed.ts'
+import { VICTIMS } from '../../core/plan/aimed.ts'
+import { kindOfLine } from '../../core/plan/line-kinds.ts'
+import { type Provoker, SWEEP_LIMIT_NS, type SweepSetting, stepAtLine } from '../../core/plan/log-points.ts'
+import type { Action, FaultPlan, NodeChoice } from '../../core/plan/step.ts'
+import type { LogPointsRecord, SweepEnd } from '../../core/results/log-points.ts'
+import type { Task } from '../ask.ts'
+import type { Stage } from './actions.ts'
+import type { ActiveFault } from './faults.ts'
+import type { Interpreter } from './interpreter.ts'
+import { LineBook, type LineTrial, type SeenLine, type TrialOutcome } from './line-book.ts'
+import type { Episode } from './runner.ts'
+import { Scope } from './scope.ts'
+import { seconds } from './step-log.ts'
+import { TaskGroup } from './waiting.ts'
+
+const POLL_NS = 50e6
+/** A trap needs this long to reach the nodes. */
+const ARMING_NS = 100e6
+/** Some lines come a little after the cluster serves again, and the clients need that time to read their keys. */
+const LINGER_NS = 1e9
+const RECOVERY_LIMIT_NS = 90e9
+const FAILOVER_MIN_NS = 2e9
+const HOLD_MAX_NS = 30e9
+/** A server that logs every request would otherwise fill the memory during a slow recovery. */
+const LINES_KEPT = 50_000
+/** After this many holds that stopped no node from serving, the report doubts that they reach the threads that do the work. */
+const IDLE_HOLDS_MIN = 5
+const LOG_HINT = 'Let the servers log to stdout or stderr, and not into a file.'
+
+export type LineSweepParts = {
+  readonly stage: Stage
+  readonly interpreter: Interpreter
+  readonly plan: FaultPlan
+  readonly sweep: SweepSetting
+  /** True if the run has no fixed length. The sweep then ends by itself, and otherwise it starts over until the run ends. */
+  readonly isOpenEnded: boolean
+  episode(): Episode
+  isViolated(): boolean
+}
+
+export class LineSweep {
+  /** The target of each provoking fault, by its number in the history. */
+  readonly provoking: Map<number, NodeChoice> = new Map()
+  readonly #parts: LineSweepParts
+  readonly #book: LineBook
+  #doing: string | undefined = 'learning the kinds of log line'
+  #ended: SweepEnd | undefined
+  /** For each election that was provoked without a trap, the time until a write was acknowledged. */
+  readonly #outagesNs: number[] = []
+  /** The lines of the current provocation. */
+  #lines: SeenLine[] = []
+  #isAfterHeal = false
+  /** The nodes that the current provocation has hit. */
+  #victims: readonly string[] = []
+  /** Counts what nodes did that no provoking fault had hit: the lines that they logged, and their holds, by whether they still served. */
+  readonly #ofOthers = { lines: 0, idleHolds: 0, stallingHolds: 0 }
+
+  constructor(parts: LineSweepParts) {
+    this.#parts = parts
+    this.#book = new LineBook(parts.sweep, parts.stage.random.stream('lines'))
+  }
+
+  /** A text for the status line. */
+  get doing(): string | undefined {
+    return this.#doing
+  }
+
+  get record(): LogPointsRecord {
+    return { holdNs: this.#holdNs, kinds: this.#book.kinds, ended: this.#ended ?? 'run' }
+  }
+
+  /** Sentences on signs that the holds prove little. */
+  get notChecked(): readonly string[] {
+    const { lines, idleHolds, stallingHolds } = this.#ofOthers
+    if (lines === 0 && this.#book.kinds.some(({ holds }) => holds > 0) && this.#parts.stage.host.nodes.length > 1)
+      return ['No running server logged anything when another one failed. Lines in a log file cannot be held.']
+    if (stallingHolds > 0 || idleHolds < IDLE_HOLDS_MIN) return []
+    return [
+      'Running servers kept acknowledging writes during every hold. If they log from a thread of their own, the holds prove little.',
+    ]
+  }
+
+  /** A leader that restarts at once may lead again before any election timeout, so the measured time has lower limits. */
+  get #failoverNs(): number {
+    const meanNs = this.#outagesNs.reduce((sum, ns) => sum + ns / this.#outagesNs.length, 0)
+    return Math.max(meanNs, FAILOVER_MIN_NS, (this.#parts.sweep.paceMs * 1e6) / 2)
+  }
+
+  get #holdNs(): number {
+    return Math.min(HOLD_MAX_NS, Math.ceil((2 * this.#failoverNs) / 1e8) * 1e8)
+  }
+
+  *run(): Task {
+    const { stage, isOpenEnded } = this.#parts
+    stage.host.watch?.({ on: 'log', pattern: /(?:)/ }, ({ node, text = '' }) => this.#noteLine(node, text))
+    yield* this.#learn()
+    while (this.#mayGoOn() && this.#book.kinds.length > 0) {
+      const trial = this.#book.next()
+      if (trial !== undefined) yield* this.#try(trial)
+      else if (isOpenEnded) this.#ended = 'complete'
+      else this.#book.beginRound()
+    }
+    this.#doing = undefined
+    this.#doubtIfNothingHeld()
+  }
+
+  #mayGoOn(): boolean {
+    const { stage, isOpenEnded, isViolated } = this.#parts
+    if (stage.isOver()) this.#ended ??= 'run'
+    if (isOpenEnded && isViolated()) this.#ended ??= 'violation'
+    if (isOpenEnded && stage.host.nowNs() >= SWEEP_LIMIT_NS) this.#ended ??= 'limit'
+    return this.#ended === undefined
+  }
+
+  #noteLine(node: string, text: string): void {
+    const kind = this.#doing !== undefined && this.#lines.length < LINES_KEPT && kindOfLine(hideSecrets(text))
+    if (!kind) return
+    this.#lines.push({ ...kind, isAfterHeal: this.#isAfterHeal })
+    if (!this.#victims.includes(node)) this.#ofOthers.lines += 1
+  }
+
+  *#learn(): Task {
+    const { stage, sweep } = this.#parts
+    const usable = sweep.provokers.filter(({ needsLeader = stage.hasLeader }) => needsLeader === stage.hasLeader)
+    yield* this.#recover(0, () => false)
+    // The short provocations come twice, which shows the lines that came only by chance.
+    for (const provoker of [...usable, ...usable.filter(({ failovers }) => failovers === 0)]) {
+      if (!this.#mayGoOn()) return
+      const outageNs = yield* this.#provoke(provoker, () => false)
+      if (provoker.cause === 'election') this.#outagesNs.push(outageNs)
+      this.#book.learn(provoker, this.#lines)
+    }
+  }
+
+  *#try(trial: LineTrial): Task {
+    const { stage, plan } = this.#parts
+    const { host, bell, faults, isOver } = stage
+    const { kinds } = this.#book
+    const done = kinds.filter(({ holds, kills }) => (trial.fault === 'hold' ? holds : kills) > 0).length
+    this.#doing = `${trial.fault === 'hold' ? 'held' : 'killed'} at ${done} of ${kinds.length} kinds of line`
+    const earlier = faults.injected.length
+    const caught = () => faults.injected.slice(earlier).find(({ held }) => held !== undefined)
+    const episode = this.#parts.episode()
+    const step = stepAtLine(trial.moment, trial.fault, trial.fault === 'hold' ? this.#holdNs : 0)
+    function* arm(isAfterHeal: boolean): Task {
+      if (isAfterHeal !== trial.isAfterHeal) return
+      yield* episode.interpreter.step({ ...step, withinNs: Infinity, isBackground: true }, new Scope(plan))
+      yield* bell.until(isOver, host.nowNs() + ARMING_NS)
+    }
+    yield* this.#provoke(trial.provoker, () => caught() !== undefined, arm)
+    // A thread that is caught while the trap is being removed still counts as a miss, since its hold ends at once.
+    const fault = caught()
+    const outcome = fault === undefined ? {} : yield* this.#follow(fault, episode)
+    yield* episode.stop()
+    yield* this.#step({ do: 'heal', what: 'all' })
+    if (caught() === undefined) this.#book.learn(trial.provoker, this.#lines)
+    if (outcome.line !== undefined || !isOver()) this.#book.note(trial, outcome)
+  }
+
+  /**
+   * Injects and heals a provoking fault, and waits for the recovery. Once a thread is caught, it heals at once and returns, so that the
+   * hold is the only fault. Returns how long it took from the injection until a write was acknowledged.
+   */
+  *#provoke(provoker: Provoker, isCaught: () => boolean, arm?: (isAfterHeal: boolean) => Task): Task<number> {
+    const { host, bell, isOver } = this.#parts.stage
+    const { fault, failovers } = provoker
+    const isDone = () => isCaught() || isOver()
+    this.#lines = []
+    this.#victims = []
+    this.#isAfterHeal = false
+    if (arm) yield* arm(false)
+    if (fault !== undefined && !isDone()) yield* this.#inject(fault)
+    const beganNs = host.nowNs()
+    yield* bell.until(isDone, host.nowNs() + failovers * this.#failoverNs)
+    if (arm) yield* arm(true)
+    this.#isAfterHeal = true
+    const healedNs = host.nowNs()
+    if (fault !== undefined) yield* this.#step({ do: 'heal', what: fault.family })
+    return (yield* this.#recover(healedNs, isCaught)) - beganNs
+  }
+
+  *#inject({ family, victim }: NonNullable<Provoker['fault']>): Task {
+    const { injected } = this.#parts.stage.faults
+    const earlier = injected.length
+    this.#victims = yield* this.#step({ do: 'fault', family, nodes: VICTIMS[victim], parameters: {} })
+    const fault = injected.slice(earlier).find(({ held }) => held === undefined)
+    if (fault !== undefined) this.provoking.set(fault.label.fault, VICTIMS[victim])
+  }
+
+  /** Waits for the end of a hold or a kill and for the recovery, and returns what came of it. */
+  *#follow(fault: ActiveFault, episode: Episode): Task<TrialOutcome> {
+    const { host, bell, writes, isOver } = this.#parts.stage
+    const [node = ''] = fault.hit
+    const leaders: (string | undefined)[] = []
+    // A cluster may take seconds to name its leader while one of its nodes is held.
+    const asking = new TaskGroup(host)
+    const isHold = fault.family.type === 'hold'
+    if (isHold) {
+      asking.spawn(this.#askLeader(leaders, 0))
+      yield* bell.until(isOver, fault.beganNs + this.#holdNs - POLL_NS)
+      asking.spawn(this.#askLeader(leaders, 1))
+      const hasServed = writes.hasSucceeded(fault.beganNs + this.#holdNs / 2, [node])
+      if (!this.#victims.includes(node) && !isOver()) this.#ofOthers[hasServed ? 'idleHolds' : 'stallingHolds'] += 1
+    }
+    yield* episode.interpreter.background.join()
+    yield* this.#recover(host.nowNs(), () => false)
+    if (isHold) yield* this.#askLeader(leaders, 2)
+    yield* asking.join()
+    const [before, ...later] = leaders
+    const hasChangedLeader = later.some((leader) => ![undefined, before, node].includes(leader))
+    return fault.isConfirmed && fault.held !== undefined ? { line: fault.held.line, hasChangedLeader } : {}
+  }
+
+  *#askLeader(leaders: (string | undefined)[], at: number): Task {
+    const { hasLeader, isOver } = this.#parts.stage
+    if (hasLeader && !isOver()) leaders[at] = (yield { ask: 'leader' }).leader
+  }
+
+  /** Waits until a new write is acknowledged and all nodes answer, unless a thread is caught first. Returns the time of the former. */
+  *#recover(sinceNs: number, isCaught: () => boolean): Task<number> {
+    const { host, writes, isOver } = this.#parts.stage
+    const isDone = () => isCaught() || isOver()
+    const limitNs = host.nowNs() + RECOVERY_LIMIT_NS
+    const isWritten = yield* this.#poll(() => isDone() || writes.hasSucceeded(sinceNs, host.nodes), limitNs)
+    const writtenNs = host.nowNs()
+    let failure = isWritten ? undefined : 'no write was acknowledged'
+    for (const node of host.nodes)
+      while (failure === undefined && !isDone() && (yield { ask: 'answers', node }).failure !== undefined)
+        if (host.nowNs() >= limitNs) failure = `${node} did not answer`
+        else yield* this.#poll(isDone, host.nowNs() + POLL_NS)
+    if (failure === undefined) yield* this.#poll(isDone, host.nowNs() + LINGER_NS)
+    else yield* this.#giveUp(failure)
+    return writtenNs
+  }
+
+  *#poll(holds: () => boolean, untilNs: number): Task<boolean> {
+    const { host, bell } = this.#parts.stage
+    while (!holds() && host.nowNs() < untilNs) yield* bell.until(holds, Math.min(untilNs, host.nowNs() + POLL_NS))
+    return holds()
+  }
+
+  *#step(action: Action): Task<readonly string[]> {
+    const { interpreter, plan } = this.#parts
+    return (yield* interpreter.step({ action }, new Scope(plan)))?.nodes ?? []
+  }
+
+  /** A cluster that serves nothing also shows no loss. A restart often gets it going, and the run stays unknown at best. */
+  *#giveUp(failure: string): Task {
+    const { stage, sweep } = this.#parts
+    const last = stage.faults.injected.at(-1)
+    const line = last?.held && kindOfLine(last.held.line)
+    const after =
+      last && ` after the ${last.family.type} of ${listed(last.hit)}${line ? ` at the log line "${line.name}"` : ''}`
+    this.#ended ??= 'stuck'
+    this.#doubt(
+      `${failure} for ${seconds(RECOVERY_LIMIT_NS)}${after ?? ', before any fault'}`,
+      last === undefined ? 'Choose a workload that writes.' : "Look for the cause in the servers' logs.",
+    )
+    if (line && sweep.mayKill)
+      yield* this.#step({ do: 'fault', family: 'kill', nodes: 'all', parameters: {}, forNs: 0 })
+  }
+
+  #doubtIfNothingHeld(): void {
+    const { kinds } = this.#book
+    if (kinds.some(({ holds }) => holds > 0) || this.#ended === 'stuck' || this.#ended === 'violation') return
+    if (this.#ended === 'run') this.#doubt('the run ended before any line was held', 'Give a longer `--time`, or none.')
+    else if (kinds.length > 0) this.#doubt(`none of the ${kinds.length} kinds of line could be held`, LOG_HINT)
+    else this.#doubt('the servers logged nothing to stdout or stderr, even in elections and restarts', LOG_HINT)
+    this.#ended ??= 'complete'
+  }
+
+  #doubt(sentence: string, hint?: string): void {
+    const { stage, plan } = this.#parts
+    stage.log.doubt({ plan: plan.name, place: undefined, toleranceNs: undefined }, sentence, hint)
+  }
+}

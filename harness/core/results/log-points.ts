@@ -1,0 +1,27 @@
+/** What `--nemesis log-points` learned and tried. */
+import type { Provocation } from '../plan/aimed.ts'
+
+export type TriedLine = {
+  /** The fixed words of the lines of this kind. */
+  readonly name: string
+  readonly pattern: string
+  /** What brought the line about most reliably. */
+  readonly cause: Provocation
+  /** This field and the next count only the faults that a measurement confirmed. */
+  readonly holds: number
+  readonly kills: number
+  /** The number of tries in which the line did not come, or its fault was not confirmed. */
+  readonly misses: number
+  /** The number of holds after which another node led, and not the held one. */
+  readonly leaderChanges: number
+}
+
+/** `stuck` means that the cluster stopped serving, and `run` that the run's time was over or the user ended it. */
+export type SweepEnd = 'complete' | 'limit' | 'violation' | 'stuck' | 'run'
+
+export type LogPointsRecord = {
+  readonly holdNs: number
+  /** The rarest kind comes first. */
+  readonly kinds: readonly TriedLine[]
+  readonly ended: SweepEnd
+}
