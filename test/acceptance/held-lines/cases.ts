@@ -32,7 +32,8 @@ const onOtherEngine = (name) => (out) =>
   onEngine(name, out, (host) => exactKills(out, { languages: ['go', 'c'], host }))
 
 export const CASES = {
-  'exact-kills': (out) => exactKills(out),
+  'exact-kills-go-c': (out) => exactKills(out, { languages: ['go', 'c'] }),
+  'exact-kills-java-node-python': (out) => exactKills(out, { languages: ['java', 'node', 'python'] }),
   'exact-kills-skewed': (out) => exactKills(out, { languages: ['go', 'c'], isSkewed: true }),
   'exact-kills-on-rootless-docker': onOtherEngine('rootless-docker'),
   'exact-kills-on-rootless-podman': onOtherEngine('rootless-podman'),

@@ -44,7 +44,7 @@ async function servicesOf(languages, folder) {
 
 /** A pair is known by its number. `pairs` counts those that were logged whole, which shows that the log has second lines at all. */
 function figuresOf(language, record, out) {
-  const log = readFileSync(globSync(join(out, `runs/*/nodes/${language}/server.log`))[0], 'utf8')
+  const log = readFileSync(globSync(join(out, `runs/*/*/nodes/${language}/server.log`))[0], 'utf8')
   const seconds = new Set(log.match(/(?<=second )\d+/g))
   const confirmed = faultsIn(record, 'verified').map(({ fault }) => fault)
   const killedAt = record.steps
@@ -54,7 +54,7 @@ function figuresOf(language, record, out) {
 }
 
 /** With `isSkewed`, the servers' wall clocks are an hour ahead throughout. */
-export async function exactKills(out, { languages = Object.keys(SERVERS), isSkewed = false, host } = {}) {
+export async function exactKills(out, { languages, isSkewed = false, host }) {
   // The user of a rootless engine cannot read the folder of the case.
   const folder = mkdtempSync(join(tmpdir(), 'two-lines-'))
   try {

@@ -6,6 +6,7 @@
 import { sum } from '../../bench/numbers.ts'
 import { BROKERS } from './broker-rows.ts'
 import { AIMED, SIMULATOR } from './campaign-rows.ts'
+import { LAUNCHER } from './launcher-rows.ts'
 import { CLOCKS, CONFIGURATION, OUTAGES } from './own-cluster-rows.ts'
 import { OWN_RAFT } from './own-raft-rows.ts'
 import { cost, count, most, n, named, span, total, valid, values } from './phrases.ts'
@@ -380,7 +381,7 @@ export const SECTIONS = {
   'Clock skew': CLOCKS,
   Outages: OUTAGES,
   'Your own configuration': CONFIGURATION,
-  'Plans of faults': PLANS,
+  'Plans of faults': [...PLANS, ...LAUNCHER],
   'Installation and shared hosts': INSTALLATION,
   'Histories and reports': HISTORIES,
   'porcupine-ts': PORCUPINE,

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { unlessThrown } from '../../../../../harness/core/unless-thrown.ts'
 import { LinesPort } from '../../../../../harness/runtime/docker/lines/lines-port.ts'
 import { LINUX, needs, ROOT_USER, tools } from '../../../../support/prerequisites.ts'
 
@@ -42,7 +43,8 @@ async function cluster(launcher) {
     const child = spawn(program, rest, { detached: true })
     const server = { child, stdout: '', stderr: '', ended: once(child, 'close') }
     for (const name of ['stdout', 'stderr']) child[name].on('data', (data) => (server[name] += data))
-    onTestFinished(() => void spawnSync('kill', ['-KILL', '--', `-${child.pid}`]))
+    // The group's id may belong to somebody else once its processes have ended, which closes their output.
+    onTestFinished(() => void (child.stdout.closed || unlessThrown(() => process.kill(-child.pid, 'SIGKILL'), false)))
     return server
   }
   return {
