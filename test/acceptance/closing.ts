@@ -1,6 +1,6 @@
 /** The steps after the final reads must find a damaged follower, accuse no correct system, and cost little. */
 import { execFileSync } from 'node:child_process'
-import { cpSync } from 'node:fs'
+import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { rounded } from '../bench/numbers.ts'
 import { ROOT } from './support/ordeal.ts'
@@ -17,9 +17,11 @@ function built(folder, out) {
   execFileSync('go', ['build', '-o', 'server', '.'], { cwd: out, env: { ...process.env, CGO_ENABLED: '0' } })
 }
 
-/** Returns the length of the last run's epilogue, and the nodes that led in it. */
+/** Returns the length of the last run's epilogue, and the nodes that led in it. The workload `leadership` has none. */
 function epilogueIn(out) {
-  const ops = readJsonLines(join(out, 'runs/latest/closing.jsonl'))
+  const file = join(out, 'runs/latest/closing.jsonl')
+  if (!existsSync(file)) return { seconds: 0, leaders: [] }
+  const ops = readJsonLines(file)
   const start = ops.find(({ f, value }) => f === 'phase' && value.phase === 'epilogue')
   const leaders = ops.flatMap(({ f, value }) => (f === 'phase' && value.leader) || [])
   return { seconds: rounded((ops.at(-1).time - start.time) / 1e9, 2), leaders }
