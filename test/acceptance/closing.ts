@@ -17,7 +17,7 @@ function built(folder, out) {
   execFileSync('go', ['build', '-o', 'server', '.'], { cwd: out, env: { ...process.env, CGO_ENABLED: '0' } })
 }
 
-/** Returns the length of the last run's epilogue, and the nodes that led in it. The workload `leadership` has none. */
+/** Returns the length of the last run's epilogue, and the nodes that led in it. The workload `queue` has none. */
 function epilogueIn(out) {
   const file = join(out, 'runs/latest/closing.jsonl')
   if (!existsSync(file)) return { seconds: 0, leaders: [] }
@@ -58,18 +58,21 @@ function damagedFollower(out) {
 /** `prepare` returns the arguments that name the system, and `isCheap` judges the epilogue's length. */
 function healthy(prepare, isCheap = () => true) {
   return (seed) => (out) => {
-    const { record } = recorded(`run ${prepare(out)} --seed ${seed}`, out)
-    const { verdict, reasons, notChecked } = record
+    const { record } = recorded(`run ${prepare(out)} --time 30s --seed ${seed}`, out)
+    const { verdict, reasons, notChecked, closing } = record
     const epilogue = epilogueIn(out)
+    // This also counts the rounds before the wait for progress, so it is an upper bound for that wait.
+    const servedSeconds = closing.served && rounded((closing.served.toNs - closing.served.fromNs) / 1e9, 2)
     const failoverSeconds = failoverSecondsOf(record)
     return {
-      figures: { verdict, reasons, notChecked, epilogue, failoverSeconds },
+      figures: { verdict, reasons, notChecked, epilogue, servedSeconds, failoverSeconds },
       met: verdict === 'valid' && isCheap(epilogue.seconds, failoverSeconds),
     }
   }
 }
 
 const shipped = (image) => (out) => systemArgs(image, out)
+const withRegisters = (image) => (out) => `${systemArgs(image, out)} --workload register`
 const own = (folder, args) => (out) => {
   built(folder, out)
   return args
@@ -81,8 +84,8 @@ const HEALTHY = {
   etcd: healthy(shipped('etcd'), isShort),
   rabbitmq: healthy(shipped('rabbitmq'), isShort),
   kafka: healthy(shipped('kafka'), isShort),
-  consul: healthy(shipped('consul')),
-  zookeeper: healthy(shipped('zookeeper')),
+  consul: healthy(withRegisters('consul')),
+  zookeeper: healthy(withRegisters('zookeeper')),
   postgres: healthy(shipped('postgres')),
   'hand-written': healthy(own('test/stores/hand-written', HAND_WRITTEN)),
   example: healthy(own('docs/examples/raft', '--system ./store.ts'), takesFewFailovers),
