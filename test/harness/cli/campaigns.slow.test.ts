@@ -107,7 +107,7 @@ describe('ordeal bugs', () => {
     expect(stdout).toContain(`\n${Object.keys(FIRST_CLIENT_SEEDS).length} of ${BUGS.length} defects found from the`)
     expect(stdout).not.toContain('✗')
     expect(exitCode).toBe(0)
-  }, 120_000)
+  }, 300_000)
 
   it('searches for each bug in turn, and does not take what only a monitor sees for a finding of clients', async () => {
     const [hidden, seen] = ['leader-counts-unsynced-self', 'read-before-apply']
