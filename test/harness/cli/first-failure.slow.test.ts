@@ -25,8 +25,9 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
   afterAll(() => rmSync(folder, { recursive: true }))
 
   it('has a page whose commands begin like those of the terminal, unless that reveals a path', async () => {
+    // The page also shows the plan's source, whose comment has a command of its own.
     const starts = () =>
-      readFileSync(join(folder, 'latest/report.html'), 'utf8').match(/(?<=<code[^<>]*>)[^<]*?(?= (run|shrink) )/g)
+      readFileSync(join(folder, 'latest/report.html'), 'utf8').match(/(?<=<code[^<>]*>)[^<#]*?(?= (run|shrink) )/g)
     expect(starts()).toEqual(['npx ordeal', 'npx ordeal'])
     await typed('report ~/latest', 'pnpm ordeal')
     expect(starts()).toEqual(['pnpm ordeal', 'pnpm ordeal'])
