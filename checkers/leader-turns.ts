@@ -53,7 +53,7 @@ export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn):
   })
   if (result.anomalies.some(isOfTurn))
     return { ...result, anomalies: result.anomalies.map((each) => (isOfTurn(each) ? named(each) : each)) }
-  // Nobody reads what the elections wrote, and a turn whose reads failed is listed as not checked.
+  // A missing final read is no finding here. The writes that elect a node are never read, and the run itself reports a turn's failed reads.
   const doubts = result.doubts?.filter(({ code }) => code !== 'no-final-read') ?? []
   if (result.verdict !== 'unknown' || doubts.length === 0) return undefined
   return { ...result, ...doubting(...doubts.map((each) => ({ ...each, sentence: `${when}, ${each.sentence}` }))) }

@@ -4,7 +4,7 @@ import type { MessagePattern } from '../core/raft/message.ts'
 
 /**
  * `start` and `exit` are about a server's process, whether a fault or the server itself was the cause. `file` fires
- * when ordeal's file system suspends one of the server's calls, as a `trap` step has told it to. `held-line` fires when such a
+ * when ordeal's file system suspends one of the server's calls, because a `trap` step asked for that. `held-line` fires when such a
  * step has stopped a thread at a log line.
  */
 export type Watched =

@@ -61,7 +61,7 @@ function healthy(prepare, isCheap = () => true) {
     const { record } = recorded(`run ${prepare(out)} --time 30s --seed ${seed}`, out)
     const { verdict, reasons, notChecked, closing } = record
     const epilogue = epilogueIn(out)
-    // This also counts the rounds before the wait for progress, so it is an upper bound for that wait.
+    // The record does not time the wait for progress alone. This period also has the resumed workload, so it is an upper bound.
     const servedSeconds = closing.served && rounded((closing.served.toNs - closing.served.fromNs) / 1e9, 2)
     const failoverSeconds = failoverSecondsOf(record)
     return {

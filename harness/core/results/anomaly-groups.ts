@@ -15,7 +15,7 @@ export const ANOMALY_GROUPS: ReadonlyMap<string, readonly string[]> = new Map([
 
 /** Returns true if `name` is the anomaly's own name, or that of its group. */
 export function standsFor(name: string, anomaly: string): boolean {
-  // Release 0.6 had one code for both findings, and whoever accepts a dead system also accepts one that serves less.
+  // Release 0.6 had one code for both findings, and a suite that accepts a dead system also accepts one that serves less.
   if (name === 'not-recovered' && anomaly === 'degraded') return true
   return name === anomaly || ANOMALY_GROUPS.get(name)?.includes(anomaly) === true
 }

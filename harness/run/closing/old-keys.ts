@@ -12,7 +12,7 @@ import { sleep } from '../../generator/sleep.ts'
 import type { FreshWrites } from './fresh-writes.ts'
 import type { Stages } from './stages.ts'
 
-/** Of the keys whose last write succeeded, and of those whose last write did not, this many of the newest are kept. */
+/** Ordeal keeps only this many of the newest keys. A key counts as `served` or `failed` by the outcome of its last write. */
 const KEYS_MAX = { served: 64, failed: 256 }
 /** The pause after every node has refused a key. It is short, so that a store that serves only in bursts is not missed. */
 const PAUSE_NS = 100_000_000

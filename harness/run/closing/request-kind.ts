@@ -67,7 +67,7 @@ export class RequestKind {
     this.first.set(node, tally)
   }
 
-  /** A rare kind may not be tried again for long. The round in which the system came back must then not count against it for ever. */
+  /** Forgets the failures from the round in which the system came back, because a rare kind of request may not be tried again soon. */
   beginRound(): void {
     if (this.#servedInRow < FEW.inRow) return
     for (const standing of this.#now.values()) if (standing.served > 0) standing.failed = 0

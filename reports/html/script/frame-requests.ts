@@ -10,7 +10,7 @@ export type FrameRequest = ClientAnswer & {
   readonly nodes: readonly string[]
   /** It is 'sent' if a later step shows the answer, and absent without a history. */
   readonly outcome: CompletionType | 'sent' | undefined
-  /** True for the write under test. */
+  /** This is true if the request is the write whose fate the scenario tests. */
   readonly isSubject: boolean
   readonly isEarlier?: true
   readonly isWitness?: boolean

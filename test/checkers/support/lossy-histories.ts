@@ -1,6 +1,6 @@
 /**
  * Generates the long histories of a store whose keys are never retired. Every operation takes effect at one moment, so a history is
- * linearizable unless the store is told to lose writes.
+ * linearizable unless the caller makes the store lose writes.
  */
 import { Random } from '../../../harness/core/random.ts'
 

@@ -84,7 +84,7 @@ export class LinesPort {
     return { holds, detail: { [launcher.node]: `${state} at: ${line}` } }
   }
 
-  /** Makes sure that no waiting thread of these nodes goes on. The engine may confirm a kill before every process has died. */
+  /** Makes sure that no waiting thread of these nodes continues. The engine may confirm a kill before every process has died. */
   noteKill(nodes: readonly string[]): void {
     for (const { launcher } of this.#caught()) if (nodes.includes(launcher.node)) launcher.isKilled = true
   }

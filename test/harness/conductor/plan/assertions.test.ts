@@ -79,6 +79,6 @@ it.each([
   ['an async function', async (t) => await t.kill('n1')],
   ['an async generator', async function* () {}],
   ['a function that returns a promise', (t) => Promise.resolve(t.kill('n1'))],
-])('a plan that is %s is told what to write', async (_, steps) => {
+])('the error for a plan that is %s says what to write', async (_, steps) => {
   await expect(async () => await staged(plan(steps))).rejects.toThrow('is a `function*`, and cannot be `async`')
 })

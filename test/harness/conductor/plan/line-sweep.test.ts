@@ -147,7 +147,7 @@ describe('--nemesis log-points', () => {
     expect(kinds.find(({ name }) => name === 'won the election')).toMatchObject({ holds: 1, kills: 1 })
   })
 
-  it('ends at a violation, but goes on for the whole of a given time', async () => {
+  it('ends at a violation, but continues for the whole of a given time', async () => {
     const isViolated = ({ atLines }) => atLines.length > 0
     expect(await swept({ isViolated })).toMatchObject({ ended: 'violation', atLines: [{}] })
     const { ended, kinds } = await swept({ isViolated, timeMs: 250_000 })
