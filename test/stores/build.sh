@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds the image of one store. Usage: build.sh hashicorp|uhaha|pysyncobj|seaweedfs
+# Builds the image of one store. Usage: build.sh hashicorp|dragonboat|uhaha|pysyncobj|seaweedfs
 # The last two images hold the released library in /fix/none, and a corrected copy for each control.
 # PYTHON_IMAGE may name another base image that has python3, and BASH_IMAGE one that has bash. UHAHA names a checkout of uhaha.
 set -euo pipefail
-name=${1:?name a store: hashicorp, uhaha, pysyncobj or seaweedfs}
+name=${1:?name a store: hashicorp, dragonboat, uhaha, pysyncobj or seaweedfs}
 here=$(cd "$(dirname "$0")" && pwd)
 example=$here/../../docs/examples/raft
 context=$(mktemp -d)
@@ -24,6 +24,10 @@ case $name in
   hashicorp)
     cp "$example"/{*.go,go.mod,go.sum,Dockerfile} .
     cp "$here"/hashicorp/* .
+    go build -o server .
+    ;;
+  dragonboat)
+    cp "$example"/{http.go,Dockerfile} "$here"/dragonboat/* .
     go build -o server .
     ;;
   uhaha)
@@ -50,7 +54,7 @@ case $name in
     go build -o fix/offsets/server .
     ;;
   *)
-    echo "there is no store '$name'; name hashicorp, uhaha, pysyncobj or seaweedfs" >&2
+    echo "there is no store '$name'; name hashicorp, dragonboat, uhaha, pysyncobj or seaweedfs" >&2
     exit 2
     ;;
 esac
