@@ -30,6 +30,8 @@ const ARMING_NS = 100e6
 /** Some lines come a little after the cluster serves again, and the clients need that time to read their keys. */
 const LINGER_NS = 1e9
 const RECOVERY_LIMIT_NS = 90e9
+/** Once a violation has settled the verdict, the cluster gets only this many failover times to recover. */
+const FAILOVERS_AFTER_VIOLATION = 5
 const FAILOVER_MIN_NS = 2e9
 const HOLD_MAX_NS = 30e9
 /** A server that logs every request would otherwise fill the memory during a slow recovery. */
@@ -99,6 +101,12 @@ export class LineSweep {
 
   get #holdNs(): number {
     return Math.min(HOLD_MAX_NS, Math.ceil((2 * this.#failoverNs) / 1e8) * 1e8)
+  }
+
+  get #recoveryLimitNs(): number {
+    const { isOpenEnded, isViolated } = this.#parts
+    const shortNs = Math.ceil((FAILOVERS_AFTER_VIOLATION * this.#failoverNs) / 1e9) * 1e9
+    return isOpenEnded && isViolated() ? Math.min(shortNs, RECOVERY_LIMIT_NS) : RECOVERY_LIMIT_NS
   }
 
   *run(): Task {
@@ -231,23 +239,24 @@ export class LineSweep {
   *#recover(sinceNs: number, isCaught: () => boolean): Task<number> {
     const { host, writes, isOver } = this.#parts.stage
     const isDone = () => isCaught() || isOver()
-    const limitNs = host.nowNs() + RECOVERY_LIMIT_NS
-    const isWritten = yield* this.#poll(() => isDone() || writes.hasSucceeded(sinceNs, host.nodes), limitNs)
+    const isWritten = () => isDone() || writes.hasSucceeded(sinceNs, host.nodes)
+    const beganNs = host.nowNs()
+    const isLate = () => host.nowNs() - beganNs >= this.#recoveryLimitNs
+    yield* this.#poll(() => isWritten() || isLate())
     const writtenNs = host.nowNs()
-    let failure = isWritten ? undefined : 'no write was acknowledged'
+    let failure = isWritten() ? undefined : 'no write was acknowledged'
     for (const node of host.nodes)
       while (failure === undefined && !isDone() && (yield { ask: 'answers', node }).failure !== undefined)
-        if (host.nowNs() >= limitNs) failure = `${node} did not answer`
+        if (isLate()) failure = `${node} did not answer`
         else yield* this.#poll(isDone, host.nowNs() + POLL_NS)
     if (failure === undefined) yield* this.#poll(isDone, host.nowNs() + LINGER_NS)
     else yield* this.#giveUp(failure)
     return writtenNs
   }
 
-  *#poll(holds: () => boolean, untilNs: number): Task<boolean> {
+  *#poll(holds: () => boolean, untilNs = Infinity): Task {
     const { host, bell } = this.#parts.stage
     while (!holds() && host.nowNs() < untilNs) yield* bell.until(holds, Math.min(untilNs, host.nowNs() + POLL_NS))
-    return holds()
   }
 
   *#step(action: Action): Task<readonly string[]> {
@@ -264,7 +273,7 @@ export class LineSweep {
       last && ` after the ${last.family.type} of ${listed(last.hit)}${line ? ` at the log line "${line.name}"` : ''}`
     this.#ended ??= 'stuck'
     this.#doubt(
-      `${failure} for ${seconds(RECOVERY_LIMIT_NS)}${after ?? ', before any fault'}`,
+      `${failure} for ${seconds(this.#recoveryLimitNs)}${after ?? ', before any fault'}`,
       last === undefined ? 'Choose a workload that writes.' : "Look for the cause in the servers' logs.",
     )
     if (line && sweep.mayKill)

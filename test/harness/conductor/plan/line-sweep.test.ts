@@ -160,6 +160,12 @@ describe('--nemesis log-points', () => {
     expect(reason).toMatch(/no write was acknowledged for 90 s after the hold of n. at the log line "won the election"/)
   })
 
+  it('waits only five failovers for a cluster that stands still once it has seen a violation', async () => {
+    const { reason, faults } = await swept({ sticksAtHold: true, isViolated: ({ atLines }) => atLines.length > 0 })
+    expect(reason).toMatch(/no write was acknowledged for 1\d(\.\d+)? s after the hold/)
+    expect(faults.at(-1)).toBe('kill n1,n2,n3')
+  })
+
   it.each([
     [{ logs: /^$/ }, 'logged nothing to stdout or stderr'],
     [{ timeMs: 3_000 }, 'the run ended before any line was held'],
