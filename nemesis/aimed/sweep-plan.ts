@@ -5,7 +5,8 @@ import type { AimSetting } from './draw-chain.ts'
 
 /** Killed nodes start again at once, so that a majority can fail over while the winner of their election is held. */
 const PROVOKERS: readonly Provoker[] = [
-  { cause: 'load', failovers: 1 },
+  // Snapshots and compactions come by a timer or by the amount of data, so this wait is long.
+  { cause: 'load', failovers: 8 },
   { cause: 'restart', fault: { family: 'kill', victim: 'follower' }, failovers: 0, needsLeader: true },
   { cause: 'restart', fault: { family: 'kill', victim: 'one' }, failovers: 0, needsLeader: false },
   { cause: 'election', fault: { family: 'kill', victim: 'leader' }, failovers: 0, needsLeader: true },

@@ -30,7 +30,7 @@ export function heldLineCause(
   if (earlier.length === 0) return undefined
   const blame = falseLeader(record, earlier)
   if (blame !== undefined || !asksForSweep(record.scenario)) return blame
-  return aroundWrite(record, earlier, witness) ?? suspects(record, earlier, periods)
+  return aroundWrite(record, views, witness) ?? suspects(record, earlier, periods)
 }
 
 /** Returns when the violation showed. If nothing says when, it may have been at any time. */
@@ -51,19 +51,33 @@ function falseLeader(record: RunRecord, faults: readonly FaultView[]): Blame | u
   return fault && { faults: [fault], sentences: [faultSentence(fault, record), led] }
 }
 
-/** A write that is missing later points to the fault around which it was acknowledged. A read may only reveal older damage. */
+/**
+ * A write that is missing later points to a hold or a kill at a line around it, or to a kill just after its acknowledgement, unless
+ * there are several of these. A read may only reveal older damage.
+ */
 function aroundWrite(
   record: RunRecord,
-  faults: readonly FaultView[],
+  views: readonly FaultView[],
   witness: readonly OperationView[],
 ): Blame | undefined {
-  const [first, ...later] = witness.toSorted((a, b) => a.startNs - b.startNs)
-  if (first?.outcome !== 'ok' || later.length !== 1) return undefined
-  if (first.f === TRANSACTION || outageKindOf({ f: first.f, value: null }) !== 'write') return undefined
-  const [fault, other] = actingBetween(faults, first.startNs - AFTERMATH_NS, first.endNs ?? first.startNs)
-  if (fault === undefined || other !== undefined) return undefined
-  const why = `That is the likeliest cause, since the write was sent then or within ${seconds(AFTERMATH_NS, 0)} after it.`
-  return { faults: [fault], sentences: [faultSentence(fault, record), why] }
+  const [write, read, ...more] = witness.toSorted((a, b) => a.startNs - b.startNs)
+  if (write?.outcome !== 'ok' || read === undefined || more.length > 0) return undefined
+  if (write.f === TRANSACTION || outageKindOf({ f: write.f, value: null }) !== 'write') return undefined
+  const ackNs = write.endNs ?? write.startNs
+  const applied = views.filter(({ state }) => state === 'in force')
+  const atLines = applied.filter(({ summary }) => summary.held !== undefined)
+  const around = actingBetween(atLines, write.startNs - AFTERMATH_NS, ackNs)
+  const untilNs = Math.min(ackNs + AFTERMATH_NS, read.endNs ?? read.startNs)
+  const killsAfter = applied.filter(
+    ({ summary, startNs = 0 }) => summary.type === 'kill' && startNs > ackNs && startNs <= untilNs,
+  )
+  const [fault, other] = [...around, ...killsAfter]
+  if (fault?.summary.held === undefined || other !== undefined) return undefined
+  const since =
+    around.length > 0
+      ? `the write was in flight then or within ${seconds(AFTERMATH_NS, 0)} after it`
+      : `the write was acknowledged ${seconds((fault.startNs ?? ackNs) - ackNs)} before it`
+  return { faults: [fault], sentences: [faultSentence(fault, record), `That is the likeliest cause, since ${since}.`] }
 }
 
 function suspects(record: RunRecord, faults: readonly FaultView[], periods: readonly Period[]): Blame {

@@ -74,6 +74,29 @@ describe('the cause of a violation under holds', () => {
     expect(heldLineCause(record, faultViews(record), witness).sentences.join(' ')).toMatch(why)
   })
 
+  it.each([
+    ['at a line', 46, true, /"synced".* likeliest cause, since the write was acknowledged 0.500 s before it/],
+    ['at a line, long after the write', 48, true, /^The evidence singles out no line/],
+    ['that only provokes', 46, false, /^The evidence singles out no line/],
+  ])('weighs a kill %s', (_, at, isAtLine, why) => {
+    const record = recordOf([...HOLDS.slice(0, 3), [at, 'n1', 'synced']])
+    Object.assign(record.faults.at(-1), { type: 'kill' }, isAtLine || { held: undefined })
+    const witness = [45.5, 60].map((s, i) => ({
+      f: i ? 'read' : 'add',
+      outcome: 'ok',
+      startNs: s * 1e9,
+      endNs: s * 1e9,
+    }))
+    expect(heldLineCause(record, faultViews(record), witness).sentences.join(' ')).toMatch(why)
+  })
+
+  it('is not the hold around a write if an ordinary kill followed the write too', () => {
+    const record = recordOf([HOLDS[0], [15.5, 'n1', 'none']])
+    Object.assign(record.faults[1], { type: 'kill', held: undefined })
+    const witness = [15, 60].map((s, i) => ({ f: i ? 'read' : 'add', outcome: 'ok', startNs: s * 1e9, endNs: s * 1e9 }))
+    expect(heldLineCause(record, faultViews(record), witness).sentences.join(' ')).not.toContain('likeliest')
+  })
+
   it('lists the nearest hold, then one that changed the leader, and none that came later', () => {
     const why = whyOf(recordOf(HOLDS), 45)
     expect(why.match(/"\w+"/g)).toEqual(['"started"', '"won"', '"voted"'])

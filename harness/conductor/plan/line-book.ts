@@ -5,9 +5,12 @@ import type { LineFault, Provoker, SweepSetting } from '../../core/plan/log-poin
 import type { Random } from '../../core/random.ts'
 import type { TriedLine } from '../../core/results/log-points.ts'
 
+/** The last pass kills the node just after a hold, since a later write may repair what the hold has damaged only on its disk. */
+type Pass = LineFault | 'hold, then kill'
+
 export type LineTrial = {
   readonly moment: Moment
-  readonly fault: LineFault
+  readonly pass: Pass
   readonly provoker: Provoker
   /** True if the trap is set only when the provoking fault is about to be healed. */
   readonly isAfterHeal: boolean
@@ -15,8 +18,13 @@ export type LineTrial = {
 
 export type SeenLine = LineKind & { readonly isAfterHeal: boolean }
 
-/** `line` is the line at which the fault was confirmed. It is absent after a miss. */
-export type TrialOutcome = { readonly line?: string; readonly hasChangedLeader?: boolean }
+export type TrialOutcome = {
+  /** The line at which the fault was confirmed. It is absent after a miss. */
+  readonly line?: string
+  readonly hasChangedLeader?: boolean
+  /** True if the node acknowledged writes while its thread was held. */
+  readonly hasServed?: boolean
+}
 
 /** A server that logs its users' data could have any number of kinds. */
 const KINDS_MAX = 500
@@ -24,7 +32,7 @@ const KINDS_MAX = 500
 const RETURNS = 3
 /** While there are such lines, one in this many trials returns to one. A long list of untried lines then cannot crowd them out. */
 const RETURN_EVERY = 3
-const MISSES_MAX: { readonly [fault in LineFault]: number } = { hold: 2, kill: 1 }
+const MISSES_MAX: { readonly [pass in Pass]: number } = { hold: 2, kill: 1, 'hold, then kill': 1 }
 
 /** The estimated chance of a line that came in both of two provocations exceeds this, and that of a line that was seen once does not. */
 const RELIABLE = 0.6
@@ -35,7 +43,7 @@ type Occasion = { readonly provoker: Provoker; times: number; afterHeal: number 
 type Tally = { hits: number; misses: number }
 
 type Entry = LineKind & {
-  readonly tallies: { readonly [fault in LineFault]: Tally }
+  readonly tallies: { readonly [pass in Pass]: Tally }
   readonly occasions: Map<Provoker, Occasion>
   /** True if the system names this line as one of its moments. */
   readonly isDeclared: boolean
@@ -43,6 +51,7 @@ type Entry = LineKind & {
   readonly lot: number
   lines: number
   leaderChanges: number
+  hasServed: boolean
 }
 
 export class LineBook {
@@ -63,9 +72,9 @@ export class LineBook {
       name: entry.name,
       pattern: entry.pattern,
       cause: this.#occasionOf(entry, 0).provoker.cause,
-      holds: entry.tallies.hold.hits,
+      holds: entry.tallies.hold.hits + entry.tallies['hold, then kill'].hits,
       kills: entry.tallies.kill.hits,
-      misses: entry.tallies.hold.misses + entry.tallies.kill.misses,
+      misses: Object.values(entry.tallies).reduce((sum, { misses }) => sum + misses, 0),
       leaderChanges: entry.leaderChanges,
     }))
   }
@@ -95,9 +104,13 @@ export class LineBook {
     )
     const toHold = this.#trials % RETURN_EVERY === RETURN_EVERY - 1 ? (again ?? untried) : (untried ?? again)
     if (toHold !== undefined) return this.#trialOf(toHold, 'hold')
+    if (!this.#sweep.mayKill) return undefined
     const reached = all.filter(({ tallies }) => tallies.hold.hits > 0)
-    const toKill = this.#sweep.mayKill ? this.#firstDue(reached, 'kill', 1) : undefined
-    return toKill && this.#trialOf(toKill, 'kill')
+    const toKill = this.#firstDue(reached, 'kill', 1)
+    if (toKill !== undefined) return this.#trialOf(toKill, 'kill')
+    const serving = all.filter(({ hasServed }) => hasServed)
+    const toRestart = this.#firstDue(serving, 'hold, then kill', 1)
+    return toRestart && this.#trialOf(toRestart, 'hold, then kill')
   }
 
   /** Makes every kind due again. */
@@ -106,14 +119,15 @@ export class LineBook {
   }
 
   /** A pattern may also match a longer line of another kind, and then that kind gets the credit. */
-  note({ moment, fault }: LineTrial, { line, hasChangedLeader }: TrialOutcome): void {
+  note({ moment, pass }: LineTrial, { line, hasChangedLeader, hasServed }: TrialOutcome): void {
     this.#trials += 1
     const wanted = this.#entries.get(moment.name) as Entry
     const reached = line === undefined ? undefined : (this.#entries.get(kindOfLine(line)?.name ?? '') ?? wanted)
-    if (reached !== wanted) wanted.tallies[fault].misses += 1
+    if (reached !== wanted) wanted.tallies[pass].misses += 1
     if (reached === undefined) return
-    reached.tallies[fault].hits += 1
+    reached.tallies[pass].hits += 1
     if (hasChangedLeader) reached.leaderChanges += 1
+    if (hasServed) reached.hasServed = true
   }
 
   #add({ name, pattern }: LineKind): Entry | undefined {
@@ -121,12 +135,17 @@ export class LineBook {
     const entry: Entry = {
       name,
       pattern,
-      tallies: { hold: { hits: 0, misses: 0 }, kill: { hits: 0, misses: 0 } },
+      tallies: {
+        hold: { hits: 0, misses: 0 },
+        kill: { hits: 0, misses: 0 },
+        'hold, then kill': { hits: 0, misses: 0 },
+      },
       occasions: new Map(),
       isDeclared: this.#sweep.moments.some(({ trigger }) => trigger.on === 'log' && RegExp(trigger.pattern).test(name)),
       lot: this.#random.integer(0, 1e9),
       lines: 0,
       leaderChanges: 0,
+      hasServed: false,
     }
     this.#entries.set(name, entry)
     return entry
@@ -140,20 +159,20 @@ export class LineBook {
    * Of the kinds that have had fewer than `wanted` hits in each round, returns the one that was tried least often. The rarest lines are
    * mostly errors that came by chance, so those that come whenever they are provoked go first.
    */
-  #firstDue(entries: readonly Entry[], fault: LineFault, wanted: number): Entry | undefined {
-    const triesOf = ({ tallies }: Entry) => tallies[fault].hits + tallies[fault].misses
-    const isDue = ({ tallies: { [fault]: tally } }: Entry) =>
-      tally.hits < wanted * this.#round && tally.misses < MISSES_MAX[fault] * this.#round
+  #firstDue(entries: readonly Entry[], pass: Pass, wanted: number): Entry | undefined {
+    const triesOf = ({ tallies }: Entry) => tallies[pass].hits + tallies[pass].misses
+    const isDue = ({ tallies: { [pass]: tally } }: Entry) =>
+      tally.hits < wanted * this.#round && tally.misses < MISSES_MAX[pass] * this.#round
     const rankOf = (entry: Entry) =>
       entry.isDeclared ? 0 : this.#chanceOf(this.#occasionOf(entry, 0)) > RELIABLE ? 1 : 2
     return entries.filter(isDue).sort((a, b) => triesOf(a) - triesOf(b) || rankOf(a) - rankOf(b))[0]
   }
 
-  #trialOf(entry: Entry, fault: LineFault): LineTrial {
+  #trialOf(entry: Entry, pass: Pass): LineTrial {
     const { name, pattern, tallies } = entry
-    const { provoker, times, afterHeal } = this.#occasionOf(entry, tallies[fault].hits + tallies[fault].misses)
+    const { provoker, times, afterHeal } = this.#occasionOf(entry, tallies[pass].hits + tallies[pass].misses)
     const moment: Moment = { name, cause: provoker.cause, trigger: { on: 'log', pattern, isExact: true } }
-    return { moment, fault, provoker, isAfterHeal: 2 * afterHeal > times }
+    return { moment, pass, provoker, isAfterHeal: provoker.fault !== undefined && 2 * afterHeal > times }
   }
 
   /** Later tries take turns among the likely occasions, since the same line may be harmless on one of them and not on another. */

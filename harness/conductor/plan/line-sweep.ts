@@ -29,6 +29,8 @@ const POLL_NS = 50e6
 const ARMING_NS = 100e6
 /** Some lines come a little after the cluster serves again, and the clients need that time to read their keys. */
 const LINGER_NS = 1e9
+/** A released thread gets this long to do its damage before the last pass kills its node. */
+const BEFORE_KILL_NS = 300e6
 const RECOVERY_LIMIT_NS = 90e9
 /** Once a violation has settled the verdict, the cluster gets only this many failover times to recover. */
 const FAILOVERS_AFTER_VIOLATION = 5
@@ -154,13 +156,12 @@ export class LineSweep {
   *#try(trial: LineTrial): Task {
     const { stage, plan } = this.#parts
     const { host, bell, faults, isOver } = stage
-    const { kinds } = this.#book
-    const done = kinds.filter(({ holds, kills }) => (trial.fault === 'hold' ? holds : kills) > 0).length
-    this.#doing = `${trial.fault === 'hold' ? 'held' : 'killed'} at ${done} of ${kinds.length} kinds of line`
+    this.#doing = this.#progressOf(trial)
     const earlier = faults.injected.length
     const caught = () => faults.injected.slice(earlier).find(({ held }) => held !== undefined)
     const episode = this.#parts.episode()
-    const step = stepAtLine(trial.moment, trial.fault, trial.fault === 'hold' ? this.#holdNs : 0)
+    const step =
+      trial.pass === 'kill' ? stepAtLine(trial.moment, 'kill', 0) : stepAtLine(trial.moment, 'hold', this.#holdNs)
     function* arm(isAfterHeal: boolean): Task {
       if (isAfterHeal !== trial.isAfterHeal) return
       yield* episode.interpreter.step({ ...step, withinNs: Infinity, isBackground: true }, new Scope(plan))
@@ -169,11 +170,26 @@ export class LineSweep {
     yield* this.#provoke(trial.provoker, () => caught() !== undefined, arm)
     // A thread that is caught while the trap is being removed still counts as a miss, since its hold ends at once.
     const fault = caught()
-    const outcome = fault === undefined ? {} : yield* this.#follow(fault, episode)
+    const isSpoiled = fault !== undefined && this.#wasHitLater(fault)
+    const outcome = fault === undefined || isSpoiled ? {} : yield* this.#follow(trial, fault, episode)
     yield* episode.stop()
     yield* this.#step({ do: 'heal', what: 'all' })
+    if (isSpoiled) yield* this.#recover(host.nowNs(), () => false)
     if (caught() === undefined) this.#book.learn(trial.provoker, this.#lines)
     if (outcome.line !== undefined || !isOver()) this.#book.note(trial, outcome)
+  }
+
+  #progressOf({ pass }: LineTrial): string {
+    if (pass === 'hold, then kill') return 'killing nodes just after their holds'
+    const { kinds } = this.#book
+    const done = kinds.filter(({ holds, kills }) => (pass === 'hold' ? holds : kills) > 0).length
+    return `${pass === 'hold' ? 'held' : 'killed'} at ${done} of ${kinds.length} kinds of line`
+  }
+
+  /** A thread may be caught while the provoking fault is already on its way to the same node. Such a trial counts as a miss. */
+  #wasHitLater(caught: ActiveFault): boolean {
+    const { injected } = this.#parts.stage.faults
+    return injected.slice(injected.indexOf(caught) + 1).some(({ hit }) => hit.some((node) => caught.hit.includes(node)))
   }
 
   /**
@@ -207,27 +223,32 @@ export class LineSweep {
   }
 
   /** Waits for the end of a hold or a kill and for the recovery, and returns what came of it. */
-  *#follow(fault: ActiveFault, episode: Episode): Task<TrialOutcome> {
+  *#follow({ pass }: LineTrial, fault: ActiveFault, episode: Episode): Task<TrialOutcome> {
     const { host, bell, writes, isOver } = this.#parts.stage
     const [node = ''] = fault.hit
     const leaders: (string | undefined)[] = []
     // A cluster may take seconds to name its leader while one of its nodes is held.
     const asking = new TaskGroup(host)
-    const isHold = fault.family.type === 'hold'
+    const isHold = pass !== 'kill'
+    let hasServed = false
     if (isHold) {
       asking.spawn(this.#askLeader(leaders, 0))
       yield* bell.until(isOver, fault.beganNs + this.#holdNs - POLL_NS)
       asking.spawn(this.#askLeader(leaders, 1))
-      const hasServed = writes.hasSucceeded(fault.beganNs + this.#holdNs / 2, [node])
+      hasServed = writes.hasSucceeded(fault.beganNs + this.#holdNs / 2, [node])
       if (!this.#victims.includes(node) && !isOver()) this.#ofOthers[hasServed ? 'idleHolds' : 'stallingHolds'] += 1
     }
     yield* episode.interpreter.background.join()
+    if (pass === 'hold, then kill') {
+      yield* bell.until(isOver, host.nowNs() + BEFORE_KILL_NS)
+      if (!isOver()) yield* this.#step({ do: 'fault', family: 'kill', nodes: [node], parameters: {}, forNs: 0 })
+    }
     yield* this.#recover(host.nowNs(), () => false)
-    if (isHold) yield* this.#askLeader(leaders, 2)
+    if (pass === 'hold') yield* this.#askLeader(leaders, 2)
     yield* asking.join()
     const [before, ...later] = leaders
     const hasChangedLeader = later.some((leader) => ![undefined, before, node].includes(leader))
-    return fault.isConfirmed && fault.held !== undefined ? { line: fault.held.line, hasChangedLeader } : {}
+    return fault.isConfirmed && fault.held !== undefined ? { line: fault.held.line, hasChangedLeader, hasServed } : {}
   }
 
   *#askLeader(leaders: (string | undefined)[], at: number): Task {

@@ -3,8 +3,8 @@ import { LineBook } from '../../../../harness/conductor/plan/line-book.ts'
 import { kindOfLine } from '../../../../harness/core/plan/line-kinds.ts'
 import { Random } from '../../../../harness/core/random.ts'
 
-const RESTART = { cause: 'restart', failovers: 0 }
-const ELECTION = { cause: 'election', failovers: 0 }
+const RESTART = { cause: 'restart', fault: { family: 'kill', victim: 'follower' }, failovers: 0 }
+const ELECTION = { cause: 'election', fault: { family: 'kill', victim: 'leader' }, failovers: 0 }
 const seen = (lines, isAfterHeal = true) => lines.map((line) => ({ ...kindOfLine(line), isAfterHeal }))
 
 function bookOf(lines, more = {}) {
@@ -18,7 +18,7 @@ function bookOf(lines, more = {}) {
 function round(book, outcomeOf = () => undefined) {
   const trials = []
   for (let trial = book.next(); trial !== undefined; trial = book.next()) {
-    trials.push(`${trial.fault} ${trial.moment.name}`)
+    trials.push(`${trial.pass} ${trial.moment.name}`)
     book.note(trial, outcomeOf(trial.moment.name) ?? { line: trial.moment.name })
   }
   return trials
@@ -31,6 +31,17 @@ describe('the order of trials', () => {
     expect(round(book)).toEqual(trials)
     book.beginRound()
     expect(round(book)).toEqual(trials)
+  })
+
+  it('at last kills a node just after its hold, at the lines where it had still acknowledged writes', () => {
+    const trials = round(bookOf(['won', 'saved 1', 'saved 2']), (line) => ({ line, hasServed: line === 'saved' }))
+    expect(trials).toEqual(['hold won', 'hold saved', 'kill won', 'kill saved', 'hold, then kill saved'])
+  })
+
+  it('waits from the start for a line that comes without any fault', () => {
+    const book = bookOf([])
+    book.learn({ cause: 'load', failovers: 8 }, seen(['compacted']))
+    expect(book.next()).toMatchObject({ isAfterHeal: false })
   })
 
   it('puts the moments of the system first, and kills only if that is allowed', () => {

@@ -23,6 +23,7 @@ class ToyStore {
 
   constructor(options) {
     this.#options = options
+    if (options.compactsEveryMs) setInterval(() => this.#log('n1', 'compacted 1'), options.compactsEveryMs)
   }
 
   watch = (watched, notify) => this.#watches.push({ on: watched.on, notify }) > 0
@@ -133,6 +134,12 @@ describe('--nemesis log-points', () => {
     expect(atLines[0].did).toBe('hold won the election')
     expect(atLines.slice(-3).map(({ did }) => did.split(' ')[0])).toEqual(['kill', 'kill', 'kill'])
     expect(atLines.flatMap(({ beside }) => beside)).toEqual([])
+  })
+
+  it('holds a line that comes only every ten seconds, and at last kills its node just after a hold', async () => {
+    const { kinds, faults } = await swept({ compactsEveryMs: 10_000, hasLoggerThread: true, logs: /compacted/ })
+    expect(kinds).toMatchObject([{ name: 'compacted', holds: 2, kills: 1, misses: 0 }])
+    expect(faults.slice(-4)).toEqual(['hold n1', 'kill n1', 'hold n1', 'kill n1'])
   })
 
   it('writes a plan that repeats a hold whichever node leads and wins', async () => {
