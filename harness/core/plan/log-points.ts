@@ -25,7 +25,7 @@ export type Provoker = {
 export type SweepSetting = Moments & {
   /** The mildest comes first. */
   readonly provokers: readonly Provoker[]
-  /** False if the system does not claim to survive kills, so that there is no second pass. */
+  /** False if the system does not claim to survive kills, so that the sweep only holds. */
   readonly mayKill: boolean
 }
 

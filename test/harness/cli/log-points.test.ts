@@ -10,6 +10,11 @@ describe('--nemesis log-points', () => {
     expect((await dryRun('etcd', 'log-points')).stdout).toContain('has been tried, or for about 15 minutes')
   })
 
+  it("replaces a system's own workload only if that one cannot show when writes succeed again", () => {
+    const workloadOf = (system) => partsOfOptions({ system, nemesis: 'log-points' }).workload.name
+    expect(['consul', 'kafka'].map(workloadOf)).toEqual(['register', 'log'])
+  })
+
   it.each([
     ['raft-kv', 'log-points', 'cannot hold the threads of raft-kv'],
     ['etcd', 'log-points,kill', 'runs alone'],
