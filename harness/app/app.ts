@@ -15,6 +15,7 @@ import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
 import { type AppProgram, type Instance, type InstanceParts, prepareInstance } from './instance.ts'
 import { portsWithInstances } from './ports.ts'
+import { noteProgramSecrets } from './program-secrets.ts'
 
 /** A first commit that follows the first result within this time shows no timer. */
 const PROMPT_COMMIT_MS = 1_000
@@ -144,6 +145,7 @@ export class App {
 
   async #prepare(program: AppProgram, name: string, count: number): Promise<readonly Instance[]> {
     const { advertising, logs, servers } = this.#parts
+    noteProgramSecrets(program)
     const taken = [...this.names, ...servers.nodes]
     const numbered = Array.from({ length: taken.length + count }, (_, i) => `${name}${i + 1}`)
     const names = numbered.filter((each) => !taken.includes(each)).slice(0, count)

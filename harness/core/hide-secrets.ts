@@ -2,7 +2,7 @@
  * Hides the secrets that this process has come across. Every message and text log from outside passes through here before it is shortened,
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
-import { holdsSecret, LITERAL, passwordInLogin } from './recognise-secrets.ts'
+import { holdsSecret, LITERAL, passwordInLogin, replaceAssigned } from './recognise-secrets.ts'
 import { unlessThrown } from './unless-thrown.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
@@ -20,41 +20,75 @@ const IN_URL = /(:\/\/[^\s/:@"']*:)(?!\{secret:\w+\}@)[^\s/"',]+@/g
 
 /** This maps each spelling of a secret to its name. The runs of a suite share it, as they share their reports. */
 const names = new Map<string, string>()
+/**
+ * These spellings are hidden like all others, but neither refuse a plan nor change the identity of a suite's cell. Release 0.6.0 did not
+ * recognise them, and its plans and baselines must stay valid.
+ */
+const onlyHidden = new Set<string>()
 const identifiers = new Set<string>()
 let patterns: { readonly all: RegExp; readonly distinctive: RegExp } | undefined
 
 /** Notes the secrets in these variables and commands. */
-export function noteSecrets(variables: Variables, commands: readonly (string | readonly string[])[] = []): void {
+export function noteSecrets(
+  variables: Variables,
+  commands: readonly (string | readonly string[])[] = [],
+  note: typeof noteSecret = noteSecret,
+): void {
   for (const command of commands) {
     const words = typeof command === 'string' ? [command] : [command.map(quoted).join(' '), ...command]
     for (const [value] of words.flatMap((word) => [...word.matchAll(LITERAL)]))
-      if (!names.has(value) && holdsSecret(UNNAMED, value)) noteSecret(UNNAMED, value)
+      if (!isSecret(value) && holdsSecret(UNNAMED, value)) note(UNNAMED, value)
+    for (const word of words) noteAssigned(word)
   }
   for (const [name, value] of Object.entries(variables)) {
     if (typeof value !== 'string') continue
-    noteSecrets({}, [value])
-    noteSecret(UNNAMED, passwordInLogin(name, value) ?? '')
-    if (holdsSecret(name, value)) noteSecret(name, value)
+    noteSecrets({}, [value], note)
+    note(UNNAMED, passwordInLogin(name, value) ?? '')
+    if (holdsSecret(name, value)) note(name, value)
   }
+}
+
+export function noteAssigned(command: string): void {
+  replaceAssigned(command, (name, value) => {
+    noteOnlyToHide(name, value)
+    return value
+  })
 }
 
 function quoted(word: string): string {
   return word.startsWith('-') ? word.replace(/=(.+)/, "='$1'") : `'${word}'`
 }
 
-/** Registers a secret in each encoding that logs may use, line by line, because a log puts a timestamp before each line. */
 export function noteSecret(name: string, value: string): void {
-  for (const line of value.split('\n').map((each) => each.trim().toWellFormed())) {
-    if (line.length < LENGTH_MIN || line.includes('{secret:')) continue
+  for (const spelling of spellingsOf(value)) {
+    onlyHidden.delete(spelling)
+    noteSpelling(name, spelling)
+  }
+}
+
+export function noteOnlyToHide(name: string, value: string): void {
+  for (const spelling of spellingsOf(value).filter((each) => !isSecret(each))) {
+    onlyHidden.add(spelling)
+    noteSpelling(name, spelling)
+  }
+}
+
+function noteSpelling(name: string, spelling: string): void {
+  if (!names.has(spelling)) patterns = undefined
+  names.set(spelling, name.replace(/\W/g, '_'))
+}
+
+/** Returns a secret in each encoding that logs may use, line by line, because a log puts a timestamp before each line. */
+function spellingsOf(value: string): readonly string[] {
+  const spellings = value.split('\n').flatMap((each) => {
+    const line = each.trim().toWellFormed()
+    if (line.length < LENGTH_MIN || line.includes('{secret:')) return []
     // A log is read byte by byte, as Latin-1, so that bytes which are no text stay as they are.
     const bytes = Array.from(new TextEncoder().encode(line), (byte) => String.fromCharCode(byte)).join('')
     const decoded = unlessThrown(() => decodeURIComponent(line), line)
-    for (const spelling of [line, bytes, encodeURIComponent(line), decoded, JSON.stringify(line).slice(1, -1)]) {
-      if (spelling.length < LENGTH_MIN) continue
-      if (!names.has(spelling)) patterns = undefined
-      names.set(spelling, name.replace(/\W/g, '_'))
-    }
-  }
+    return [line, bytes, encodeURIComponent(line), decoded, JSON.stringify(line).slice(1, -1)]
+  })
+  return spellings.filter(({ length }) => length >= LENGTH_MIN)
 }
 
 /** Registers names of services, images and files. A password that occurs within such a name is not redacted in ordeal's own messages. */
@@ -63,8 +97,9 @@ export function noteIdentifiers(words: readonly string[]): void {
   patterns = undefined
 }
 
+/** Returns false for a secret that is only hidden. */
 export function isSecret(value: string): boolean {
-  return names.has(value)
+  return names.has(value) && !onlyHidden.has(value)
 }
 
 /** Hides all known secrets and the passwords of URLs in what a server, a client or a command has printed. */

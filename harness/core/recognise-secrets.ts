@@ -51,3 +51,21 @@ export function holdsSecret(name: string, value: string): boolean {
     !PATH.test(value)
   )
 }
+
+/** Matches NAME=value, unless the shell will expand the value. The groups are the name and, by its quotes, one of three values. */
+const ASSIGNMENT = /(?<![\w.])([\w.]+)=(?:'([^']+)'|"(?![$`])((?:\\.|[^"\\])+)"|(?![$`])((?:\\.|[^\s'";&|<>()\\])+))/g
+/** A single word in lower case, as in `--key=id` or `where key=7`, names an option or a column, and not a variable. */
+const PLAIN_WORD = /^[a-z]+$/
+/** A value that has one of ordeal's placeholders is either hidden already, or no constant. */
+const HAS_PLACEHOLDER = /\{[a-z-]+(:[^{}\s]*)?\}/
+
+/** Replaces the values that a command gives to variables whose names mark them as secrets, as in `STRIPE_KEY=x ./billing`. */
+export function replaceAssigned(command: string, replace: (name: string, value: string) => string): string {
+  return command.replace(ASSIGNMENT, (whole, name: string, single?: string, double?: string, bare?: string) => {
+    const value = single ?? double ?? bare ?? ''
+    const quote = bare === undefined ? whole.slice(-1) : ''
+    const isSecret = !PLAIN_WORD.test(name) && !HAS_PLACEHOLDER.test(value) && holdsSecret(name, value)
+    // Another value may hold assignments itself, as JAVA_OPTS does.
+    return `${name}=${quote}${isSecret ? replace(name, value) : replaceAssigned(value, replace)}${quote}`
+  })
+}

@@ -3,10 +3,22 @@
  * `{secret:NAME}` stands for the value of the environment variable NAME.
  */
 import { UsageError } from './errors.ts'
-import { escaped, hideInOwnText, LENGTH_MIN, noteSecrets, PLACEHOLDER, replaceDistinctive } from './hide-secrets.ts'
-import { LITERAL, PRIVATE_NAME, passwordInLogin, SECRET_VARIABLE } from './recognise-secrets.ts'
+import {
+  escaped,
+  hideInOwnText,
+  isSecret,
+  LENGTH_MIN,
+  noteAssigned,
+  noteSecrets,
+  PLACEHOLDER,
+  replaceDistinctive,
+} from './hide-secrets.ts'
+import { LITERAL, PRIVATE_NAME, passwordInLogin, replaceAssigned, SECRET_VARIABLE } from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
+
+/** The variables with this prefix hold the secrets that are only hidden (hide-secrets.ts). No rule takes their names for those of secrets. */
+const HIDDEN = 'ORDEAL_HIDDEN_'
 
 /**
  * Replaces in the text the values of environment variables with names such as PGPASSWORD or API_TOKEN by
@@ -29,13 +41,15 @@ export function hideInStoredError(text: string, environment: Readonly<Environmen
 
 /**
  * Hides the secrets in a shell command. Secrets that are spelled out in it are added to `environment` as
- * ORDEAL_SECRET_1 and so on.
+ * ORDEAL_SECRET_1 or ORDEAL_HIDDEN_1, and so on.
  */
 export function moveSecrets(command: string, environment: Environment): string {
   const moved = command.replace(LITERAL, (value) =>
     value.includes('{secret:') ? value : moveSecret(value, environment),
   )
-  return withKnownMoved(moved, environment)
+  // A repeated run has only the placeholders, but its logs must hide the same values.
+  noteAssigned(restoreHidden(moved, environment))
+  return replaceAssigned(withKnownMoved(moved, environment), (_, value) => moveHidden(value, environment))
 }
 
 /** Returns true if a command contains a secret that its position, the environment or a compose file reveals. */
@@ -43,7 +57,7 @@ export function spellsOutSecret(command: string, environment: Readonly<Environme
   noteSecrets(environment)
   const text = command.replace(PLACEHOLDER, '$$_')
   const hasLiteral = text.match(LITERAL)?.some((value) => value !== '$_') === true
-  return hasLiteral || replaceDistinctive(text, () => '') !== text
+  return hasLiteral || replaceDistinctive(text, (secret) => (isSecret(secret) ? '' : secret)) !== text
 }
 
 /** Returns true if a variable's name or value suggests that the value spells out a secret. */
@@ -65,7 +79,24 @@ export function moveVariable(name: string, value: string, environment: Environme
 
 /** A secret from a compose file may also appear in a command, without a flag or variable name that marks it as one. */
 function withKnownMoved(text: string, environment: Environment): string {
-  return replaceDistinctive(withPlaceholders(text, environment), (secret) => moveSecret(secret, environment))
+  return replaceDistinctive(withPlaceholders(text, environment), (secret) =>
+    (isSecret(secret) ? moveSecret : moveHidden)(secret, environment),
+  )
+}
+
+function moveHidden(value: string, environment: Environment): string {
+  let number = 1
+  while ((environment[HIDDEN + number] ?? value) !== value) number += 1
+  environment[HIDDEN + number] = value
+  return `{secret:${HIDDEN}${number}}`
+}
+
+/** Puts back the secrets that are only hidden, and leaves all other placeholders. */
+export function restoreHidden(text: string, environment: Readonly<Environment>): string {
+  return text.replace(
+    PLACEHOLDER,
+    (whole, name: string) => (name.startsWith(HIDDEN) ? environment[name] : whole) ?? whole,
+  )
 }
 
 function moveSecret(value: string, environment: Environment): string {

@@ -5,6 +5,7 @@ import { optionsOfRun } from '../contracts/workload.ts'
 import { only } from '../core/configuration.ts'
 import { hasFields } from '../core/json.ts'
 import type { CellIdentity } from '../core/results/suite-result.ts'
+import { restoreHidden } from '../core/secrets.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 /** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
@@ -38,8 +39,10 @@ export function identityOf(subject: object, details: object = {}): CellIdentity 
 }
 
 function digestOf(value: object): string {
-  const text = JSON.stringify(value, (_, each: unknown) =>
-    hasFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
-  )
+  const text = JSON.stringify(value, (_, each: unknown) => {
+    // The baselines of 0.6.0 were made from commands that still had these values.
+    if (typeof each === 'string') return restoreHidden(each, process.env)
+    return hasFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each
+  })
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }

@@ -8,7 +8,7 @@ import { UsageError } from '../core/errors.ts'
 import { hasFields } from '../core/json.ts'
 import { ROWS, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
-import { LITERAL } from '../core/recognise-secrets.ts'
+import { LITERAL, replaceAssigned } from '../core/recognise-secrets.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
 import { takesAnyCluster } from '../execute/directed/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
@@ -48,6 +48,7 @@ type Entry = { readonly place: ValuePath; readonly options: CellOptions }
 type Mask = (options: CellOptions) => CellOptions
 
 const CELLS_MAX = 10_000
+const MASKED = /hidden-\d+$/
 const SUITE_OPTIONS = ['matrix', 'include', 'exclude', 'budget', ...CELL_OPTIONS]
 const OF_CLUSTER = ['nodes', ...Object.keys(USERS_CLUSTER)]
 
@@ -164,7 +165,10 @@ function newMask(): Mask {
   const maskOption = (name: string, value: unknown): unknown => {
     if (Array.isArray(value)) return value.map((each) => maskOption(name, each))
     if (typeof value !== 'string' || !ROWS.some(({ key, trust }) => key === name && trust === 'command')) return value
-    return value.replace(LITERAL, (secret) => (secret.includes('{secret:') ? secret : hidden(name, secret)))
+    const masked = value.replace(LITERAL, (secret) => (secret.includes('{secret:') ? secret : hidden(name, secret)))
+    return replaceAssigned(masked, (variable, secret) =>
+      MASKED.test(secret) ? secret : hidden(`${name} ${variable}`, secret),
+    )
   }
   return ({ env = {}, ...others }) => ({
     ...Object.fromEntries(Object.entries(others).map(([name, value]) => [name, maskOption(name, value)])),

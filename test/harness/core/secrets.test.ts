@@ -26,6 +26,20 @@ describe('secrets in a command', () => {
   })
 
   it.each([
+    ['STRIPE_KEY=sk_one1 ./billing sk_one1', 'STRIPE_KEY=# ./billing #'],
+    ["env SECRET_KEY_BASE='a b' rails", "env SECRET_KEY_BASE='#' rails"],
+    ['sh -c \'export REDISCLI_AUTH="plain"; redis-cli\'', 'sh -c \'export REDISCLI_AUTH="#"; redis-cli\''],
+    ['JAVA_OPTS="-Xmx1g -Dstripe.key=sk_two2" java', 'JAVA_OPTS="-Xmx1g -Dstripe.key=#" java'],
+  ])('are recognised by the name of their variable in %s', (typed, hidden) => {
+    const environment = {}
+    const stored = moveSecrets(typed, environment)
+    expect(stored).toBe(hidden.replaceAll('#', '{secret:ORDEAL_HIDDEN_1}'))
+    expect(moveSecrets(stored, environment)).toBe(stored)
+    expect(restoreSecrets(stored, environment)).toBe(typed)
+  })
+
+  it.each([
+    'ROUTING_KEY=orders TLS_KEY=/etc/tls/key USE_AUTH=true STRIPE_KEY=$KEY LOCK_KEY=lock-{instance} client --key=id',
     'client --password "$PW" --token=$(cat file) redis://:$PW@localhost',
     'docker run --user 1000:1000 client -u http://n1 --user "root:$PW" user_id=7',
     'client --no-password --bypass cache --password-file /etc/pw http://localhost:80/a@b',

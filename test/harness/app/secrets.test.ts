@@ -1,0 +1,62 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, expect, it } from 'vitest'
+import { noteProgramSecrets } from '../../../harness/app/program-secrets.ts'
+import { hideSecrets, noteSecrets } from '../../../harness/core/hide-secrets.ts'
+import { moveSecrets } from '../../../harness/core/secrets.ts'
+import { requireStorable } from '../../../harness/plugins/plan-file.ts'
+import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { identityOfRun } from '../../../harness/suite/cell-identity.ts'
+import { expandSuite } from '../../../harness/suite/cells.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+afterEach(() => {
+  for (const name of Object.keys(process.env)) if (name.startsWith('ORDEAL_HIDDEN_')) delete process.env[name]
+})
+
+it('stores a command without the value of STRIPE_KEY, and gives its cell the identity that it had with it', async () => {
+  const typed = { app: 'STRIPE_KEY=sk_tulip1 ./billing {brokers}', results: 'list-charges sk_tulip1' }
+  const run = (await loadRunPreparer({ system: 'kafka', from: 'orders', ...typed })).prepareOffline(1)
+  expect(JSON.stringify(run.scenario)).not.toContain('sk_tulip1')
+  expect(hideSecrets('using sk_tulip1')).toBe('using {secret:STRIPE_KEY}')
+  expect(identityOfRun(run)).toEqual(identityOfRun({ ...run, scenario: { ...run.scenario, ...typed } }))
+})
+
+it('does not renumber the other secrets, which are part of that identity', () => {
+  expect(moveSecrets('STRIPE_KEY=sk_tulip2 DB_PASSWORD=tulip-3 x', {})).toContain(
+    'DB_PASSWORD={secret:ORDEAL_SECRET_1}',
+  )
+})
+
+it('hides the value in the logs of a repeated run', () => {
+  moveSecrets('STRIPE_KEY={secret:ORDEAL_HIDDEN_1} x', { ORDEAL_HIDDEN_1: 'sk_tulip4' })
+  expect(hideSecrets('sk_tulip4')).toBe('{secret:STRIPE_KEY}')
+})
+
+it('refuses no plan because of such a value, unless it is also a password', () => {
+  moveSecrets('SORT_KEY=created_tulip5 x', process.env)
+  expect(() => requireStorable('SORT_KEY=created_tulip5 reindex')).not.toThrow()
+  noteSecrets({ DB_PASSWORD: 'created_tulip5' })
+  expect(() => requireStorable('reindex created_tulip5')).toThrow('seems to contain a password')
+})
+
+it("keeps the values out of the names of a suite's cells", () => {
+  const app = ['PGPASSWORD=a STRIPE_KEY=sk_a x', 'PGPASSWORD=b STRIPE_KEY=sk_a x', 'PGPASSWORD=b STRIPE_KEY=sk_b x']
+  expect(expandSuite({ matrix: { app } }).cells.map(({ name }) => name)).toEqual([
+    'app=PGPASSWORD=hidden-1 STRIPE_KEY=hidden-1 x',
+    'app=PGPASSWORD=hidden-2 STRIPE_KEY=hidden-1 x',
+    'app=PGPASSWORD=hidden-2 STRIPE_KEY=hidden-2 x',
+  ])
+})
+
+it("hides the secrets of a service's files and variables, and refuses no plan because of them", () => {
+  const folder = join(temporaryFolder(), 'my service')
+  mkdirSync(folder)
+  writeFileSync(join(folder, '.env'), 'DB_PASSWORD=tulip-6\nQUEUE=tulip-7\n')
+  writeFileSync(join(folder, 'test.env'), 'API_TOKEN=tulip-8\n')
+  noteProgramSecrets({ command: `cd '${folder}' && node --env-file=test.env .`, env: { MAIL_KEY: 'tulip-9' } })
+  expect(hideSecrets('tulip-6 tulip-7 tulip-8 tulip-9')).toBe(
+    '{secret:DB_PASSWORD} tulip-7 {secret:API_TOKEN} {secret:MAIL_KEY}',
+  )
+  expect(() => requireStorable('login tulip-6')).not.toThrow()
+})
