@@ -17,7 +17,9 @@ export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
     'at first': `Without faults, ${count(calm.handled)} of ${counted(calm.inputs, 'input')} had a result.`,
     exits:
       exits > 0 &&
-      `An instance exited by itself ${exits === 1 ? 'once' : `${count(exits)} times`}, and ordeal restarted it.`,
+      (exits === 1
+        ? 'An instance exited by itself once, and ordeal restarted it.'
+        : `The instances exited by themselves ${count(exits)} times in all, and ordeal restarted them.`),
     reordered:
       overtaking > 0 &&
       `In ordeal's relay, ${counted(overtaking, 'acknowledgement')} overtook an unconfirmed publish. ` +

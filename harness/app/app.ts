@@ -2,11 +2,12 @@
  * Drives the user's application, for `--app` and for a test with `cluster()` alike. It owns the instances and the feeds, on which
  * the faults (ports.ts) and the steps (steps.ts) act. Only the functions that send inputs and read results come from the caller.
  */
-import { appendFileSync } from 'node:fs'
+import { appendFileSync, statSync } from 'node:fs'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { FollowedInstance, ServiceBroker } from '../contracts/service-support.ts'
 import { until, type Wait } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
+import { limitsInForce, logIsFull } from '../core/node-limits.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { UndoList } from '../runtime/host/cleanup.ts'
 import { startKeeper } from '../runtime/local/local-cluster.ts'
@@ -19,6 +20,7 @@ import { noteProgramSecrets } from './program-secrets.ts'
 
 /** A first commit that follows the first result within this time shows no timer. */
 const PROMPT_COMMIT_MS = 1_000
+const MEASURE_LOGS_MS = 250
 
 /** Ordeal reads only the requests to brokers. */
 const UNREAD: FollowedInstance = {
@@ -53,6 +55,7 @@ export class App {
   commitEveryMs = 0
   readonly #parts: AppParts
   readonly #ending = new AbortController()
+  readonly #logFull = new AbortController()
   readonly #watchers: Parameters<WatchCluster>[] = []
   /** The calls of `add` prepare their instances in turn, so that each knows which names are taken. */
   #preparing: Promise<unknown> = Promise.resolve()
@@ -60,7 +63,7 @@ export class App {
   constructor(parts: AppParts) {
     this.#parts = parts
     this.scenario = parts.scenario
-    this.signal = AbortSignal.any([this.#ending.signal, parts.signal ?? []].flat())
+    this.signal = AbortSignal.any([this.#ending.signal, this.#logFull.signal, parts.signal ?? []].flat())
   }
 
   get isAutoAcking(): boolean {
@@ -80,6 +83,12 @@ export class App {
     return this.count(this.scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
   }
 
+  /** What the relayed requests to databases have shown of the inputs. */
+  get databaseShows(): 'ids' | 'encrypted' | 'nothing' {
+    if (this.instances.some(({ database }) => database.showsIds)) return 'ids'
+    return this.instances.some(({ database }) => database.isEncrypted) ? 'encrypted' : 'nothing'
+  }
+
   /** Begins to follow the instances' requests, unless that has begun already. */
   follow(begin: (() => Traffic) | undefined): void {
     if (this.traffic !== undefined || begin === undefined) return
@@ -97,6 +106,7 @@ export class App {
     this.signal.throwIfAborted()
     this.instances.push(...added)
     for (const { server } of added) appendFileSync(server.log, '')
+    for (const instance of added) this.#limitLog(instance).catch(() => {}) // It rejects when the application stops.
     for (const watcher of this.#watchers) this.#watch(added)(...watcher)
     return added
   }
@@ -111,6 +121,7 @@ export class App {
     }
     return {
       ...cluster,
+      lost: AbortSignal.any([this.#logFull.signal, cluster.lost ?? []].flat()),
       ports: portsWithInstances(cluster.ports, this),
       watch: (...watcher) => {
         this.#watchers.push(watcher)
@@ -164,6 +175,15 @@ export class App {
     for (const [i, each] of names.entries()) instances.push(await prepareInstance(each, this.names.length + i, parts))
     this.names.push(...names)
     return instances
+  }
+
+  /** An instance writes its log itself, so only its end keeps the log from filling the disk. */
+  async #limitLog(instance: Instance): Promise<void> {
+    const { logBytes } = limitsInForce(this.scenario.limits)
+    const wait = { withinMs: Infinity, everyMs: MEASURE_LOGS_MS, signal: this.signal, inBackground: true }
+    await until(wait, () => statSync(instance.server.log).size >= logBytes)
+    this.#logFull.abort(logIsFull(instance.name, logBytes))
+    await instance.server.remove()
   }
 
   #watch(instances: readonly Instance[]): WatchCluster {

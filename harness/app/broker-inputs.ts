@@ -6,12 +6,14 @@ import type { Scenario } from '../core/scenario.ts'
 import { outputOf } from './commands.ts'
 import { Feed, type Inputs } from './feed.ts'
 import { idsIn } from './ids.ts'
+import { PrintedResults } from './printed-results.ts'
 import { hasOneKey, messageFor, readTemplate, type Template } from './template.ts'
 
 type Options = Pick<Scenario, 'message' | 'encode' | 'decode' | 'results'>
 
 export class BrokerInputs implements Inputs {
   readonly feed: Feed
+  readonly printed: PrintedResults
   /** The body of the last result that names no input. */
   nameless: Buffer | undefined
   readonly #broker: ServiceBroker
@@ -30,6 +32,11 @@ export class BrokerInputs implements Inputs {
     this.#template = readTemplate(options.message)
     this.#signal = signal
     this.feed = new Feed(this, signal)
+    this.printed = new PrintedResults(this.feed.ledger)
+  }
+
+  get asksForReplies(): boolean {
+    return Object.keys(this.#template.headers).some((name) => name.toLowerCase() === 'reply-to')
   }
 
   readonly #wasSent = (id: number): boolean => this.feed.ledger.inputs.has(id)
@@ -67,10 +74,8 @@ export class BrokerInputs implements Inputs {
 
   async results(): ReturnType<Inputs['results']> {
     const { results } = this.#options
-    const { messages, isAtEnd } =
-      results === undefined
-        ? await this.#broker.results()
-        : { messages: linesOf(await outputOf('--results', results, this.#signal)), isAtEnd: true }
+    if (results !== undefined) return { ids: await this.#printedBy(results), isAtEnd: true }
+    const { messages, isAtEnd } = await this.#broker.results()
     const ids: number[] = []
     for (const message of messages) ids.push(...(this.#idsOfResults.get(message) ?? (await this.#identify(message))))
     return { ids, isAtEnd }
@@ -80,6 +85,15 @@ export class BrokerInputs implements Inputs {
   inputsIn(message: Message): readonly number[] {
     const id = this.#encoded.get(message.body.toString('latin1'))
     return id === undefined ? idsIn(message, this.#wasSent) : [id]
+  }
+
+  async #printedBy(command: string): Promise<readonly number[]> {
+    const output = String(await outputOf('--results', command, this.#signal))
+    const ids = this.printed.read(output)
+    const trimmed = output.trimEnd()
+    if (ids.length === 0 && trimmed !== '')
+      this.nameless = Buffer.from(trimmed.slice(trimmed.lastIndexOf('\n') + 1).trim())
+    return ids
   }
 
   async #identify(result: Message): Promise<readonly number[]> {
@@ -98,8 +112,4 @@ export class BrokerInputs implements Inputs {
     this.#decoded.set(text, decoded)
     return decoded
   }
-}
-
-function linesOf(output: Buffer): readonly Message[] {
-  return (output.toString().match(/\S.*/g) ?? []).map((line) => ({ body: Buffer.from(line), headers: {} }))
 }

@@ -15,6 +15,8 @@ import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, whyNotObserve
 
 /** Unless `--recovery-time` is given, a service gets this long to connect, and as long again for its first results. */
 const START_MS = 60_000
+/** A service that consumes in a way that ordeal cannot follow gets this long to begin in another way as well. */
+const OTHER_WAY_MS = 10_000
 const CALM = { inputs: 40, rate: 20, countEveryMs: 25 }
 
 /** `resultsEach` is the least number of results that an input had. */
@@ -68,7 +70,13 @@ async function startInstances(service: ServiceTest): Promise<void> {
   const beganMs = performance.now()
   const limitMs = app.scenario.recoveryMs ?? START_MS
   await Promise.all(instances.map((each) => each.start()))
-  if (!(await until({ withinMs: limitMs, signal }, () => consumersOf(service) > 0))) {
+  await until({ withinMs: limitMs, signal }, () => consumersOf(service) > 0 || service.broker.unsupported?.())
+  const unsupported = service.broker.unsupported?.()
+  if (unsupported !== undefined && !(await until({ withinMs: OTHER_WAY_MS, signal }, () => consumersOf(service) > 0)))
+    throw new UsageError('NOT_TOGETHER', `the service reads through ${unsupported}, which --app cannot test`, {
+      hint: 'Let it read as an ordinary consumer for this test.',
+    })
+  if (consumersOf(service) === 0) {
     const failure =
       app.count('other') === 0 ? "did not connect through ordeal's addresses" : 'connected, but asked for no input'
     const hint =

@@ -32,6 +32,16 @@ export function filledIn(command: string, values: { readonly [name: string]: str
 /** Returns the servers that the command names with `{relay:HOST:PORT}` or `{relay-port:HOST:PORT}`. Throws UsageError BAD_OPTION. */
 export function relayedBy(command: string): readonly ServerAddress[] {
   const named = placeholdersIn(command).flatMap((name) => /^relay(?:-port)?(?::|$)(.*)/.exec(name)?.[1] ?? [])
+  const [unfilled] =
+    /(?<!\$)\{relay(-port)?:\S*/.exec(restoreSecrets(command, process.env).replace(PLACEHOLDER, '')) ?? []
+  if (unfilled !== undefined)
+    throw new UsageError(
+      'BAD_OPTION',
+      `ordeal cannot fill in ${unfilled}, because it opens its relays before the shell expands anything`,
+      {
+        hint: 'Write the address itself, as in {relay:localhost:5432}.',
+      },
+    )
   return [...new Set(named)].map((address) => {
     const [, host, port] = /^([\w.-]+):([1-9]\d*)$/.exec(address) ?? []
     if (host !== undefined && Number(port) < 2 ** 16) return { host, port: Number(port) }

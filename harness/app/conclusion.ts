@@ -14,6 +14,7 @@ import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import { mistakeOf } from './mistakes.ts'
 import type { ServiceTest } from './service-test.ts'
+import { notShownBySetup, setupDoubts, setupWarnings } from './setup.ts'
 import type { StepRunner } from './steps.ts'
 
 export type Tested = {
@@ -37,7 +38,8 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
     patienceMs,
   }
   const anomalies = app.steps.flatMap(({ stuckNs }) => (stuckNs === undefined ? [] : stuck(stuckNs, patienceMs)))
-  const doubts = calm.doubt === undefined ? steps.doubts : [withPlaces(calm.doubt, tested)]
+  const doubts =
+    calm.doubt === undefined ? [...setupDoubts(service), ...steps.doubts] : [withPlaces(calm.doubt, tested)]
   return {
     fields: { app },
     warnings: calm.doubt === undefined ? warningsOf(tested) : [],
@@ -94,6 +96,7 @@ function warningsOf(tested: Tested): readonly string[] {
   const { app, broker } = tested.service
   const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
   return [
+    ...setupWarnings(tested.service),
     ...tested.steps.warnings,
     ...dead.map(
       ({ place, count }) =>
@@ -121,5 +124,6 @@ function notCheckedIn({ service, calm }: Tested): readonly string[] {
     feed.partitions.length === 1 &&
       broker.partitions > 2 &&
       'All inputs had the same key, so only one partition was tested.',
+    ...notShownBySetup(service),
   ].filter((sentence) => sentence !== false)
 }

@@ -4,6 +4,7 @@ import { until } from '../contracts/until.ts'
 import { messageOf } from '../core/errors.ts'
 import type { Leftovers } from '../core/service.ts'
 import type { ServiceTest } from './service-test.ts'
+import { whyUnproven } from './setup.ts'
 import { awaitQuiet } from './waits.ts'
 
 const READ_MS = 90_000
@@ -22,6 +23,8 @@ export async function endService(service: ServiceTest, afterId: number, works: b
   // The results are read last, so an input that the broker has given up cannot have its result afterwards.
   const endedMs = performance.now()
   const isRead = works && (await until({ withinMs: READ_MS, signal }, () => feed.completeMs > endedMs))
+  const missing = feed.ledger.missingBetween(afterId).map(({ id }) => id)
+  const unread = missing.filter((id) => service.inputs.printed.mayBeUnread.has(id))
   const [unsettled = null] = [
     !works && 'the service was not known to work',
     !isIdle && 'the service did not become idle',
@@ -29,8 +32,18 @@ export async function endService(service: ServiceTest, afterId: number, works: b
       'the service was still connected after its command had ended',
     typeof left === 'string' && !isDecided() && `ordeal could not read what the brokers still have (${left})`,
     !isRead && `the results could not be read to their end (${feed.readProblem ?? 'a transaction may still be open'})`,
+    missing.length > 0 && unread.length === missing.length && 'all that --results printed vanished between two reads',
+    missing.length > 0 && (whyUnproven(service) ?? false),
   ].filter((why) => why !== false)
-  return { unsettled, places: typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service)) }
+  const places = typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service))
+  // The other missing results still prove a loss.
+  const vanished = {
+    place: 'rows that --results may have stopped printing',
+    kind: 'other',
+    inputs: unread,
+    nameless: 0,
+  } as const
+  return { unsettled, places: unread.length === 0 ? places : [...places, vanished] }
 }
 
 async function readLeftovers({ broker, signal }: ServiceTest, withinMs: number): Promise<readonly Leftover[] | string> {

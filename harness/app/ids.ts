@@ -8,7 +8,12 @@ const ID_IN_TEXT = /(?<!\d|:\d\d\.)0*([1-9]\d{8})(?!\d)/g
 
 /** Returns the inputs that the body names or, if it names none, those in the key and the headers. */
 export function idsIn({ body, key, headers }: Message, isInput: (id: number) => boolean): readonly number[] {
-  const search = (text: string) => [...new Set(text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id)))].filter(isInput)
+  const search = (text: string) => [...new Set(mentionsIn(text))].filter(isInput)
   const inBody = search(body.toString('latin1'))
   return inBody.length > 0 ? inBody : search([key?.toString('latin1'), ...Object.values(headers)].join(' '))
+}
+
+/** Returns each number that could be an id, as often as the text has it. */
+export function mentionsIn(text: string): readonly number[] {
+  return [...text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id))]
 }

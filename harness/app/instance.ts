@@ -14,7 +14,7 @@ import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
-import { databaseReader } from './database.ts'
+import { DatabaseReader } from './database.ts'
 import { Gate } from './gate.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
@@ -53,6 +53,7 @@ export type InstanceParts = AppProgram & {
 type Own = {
   readonly server: LocalServer
   readonly gate: Gate
+  readonly database: DatabaseReader
   readonly followed: FollowedInstance
   readonly entrances: readonly Entrances[]
   readonly folder: string
@@ -76,11 +77,11 @@ export async function prepareInstance(name: string, index: number, parts: Instan
     },
   })
   made.add(async () => toBrokers.close())
-  const ofDatabases = databaseReader(parts.isInput)
+  const database = new DatabaseReader(parts.isInput)
   const toDatabases = await Entrances.open(databases, {
     requests() {
       gate.counts.toDatabases += 1
-      return gate.pass(ofDatabases)
+      return gate.pass(database)
     },
   })
   made.add(async () => toDatabases.close())
@@ -109,13 +110,14 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
   const entrances = [toBrokers, toDatabases]
-  return new Instance({ server, gate, followed, entrances, folder, port, readyOnce }, parts.signal)
+  return new Instance({ server, gate, database, followed, entrances, folder, port, readyOnce }, parts.signal)
 }
 
 export class Instance {
   readonly name: string
   readonly server: LocalServer
   readonly gate: Gate
+  readonly database: DatabaseReader
   /** How often it has exited by itself. */
   exits = 0
   startedMs = 0
@@ -136,6 +138,7 @@ export class Instance {
     this.name = own.server.name
     this.server = own.server
     this.gate = own.gate
+    this.database = own.database
     own.server.listeners.push((change) => {
       this.#before = { ...own.gate.counts }
       if (change === 'start') this.startedMs = performance.now()

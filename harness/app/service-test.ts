@@ -1,6 +1,6 @@
 /** The parts of a run with `--app`, and their start. */
 
-import type { ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
+import type { IgnoredSetting, ServiceBroker, ServiceSupport } from '../contracts/service-support.ts'
 import { effectRulesOf } from '../core/eventually.ts'
 import { APP, instancesOf } from '../core/service.ts'
 import type { App } from './app.ts'
@@ -20,6 +20,7 @@ export type ServiceTest = {
   readonly signal: AbortSignal
   readonly patienceMs: number
   readonly forbidsDuplicates: boolean
+  readonly ignoredSettings: readonly IgnoredSetting[]
   /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
   start: { readonly consumers: number; readonly timeMs: number }
 }
@@ -53,6 +54,7 @@ export async function prepareTest(app: App, support: ServiceSupport, hosts: read
     signal,
     patienceMs: scenario.recoveryMs ?? support.patienceMs,
     forbidsDuplicates: each === 'exactly-once',
+    ignoredSettings: support.ignored?.(scenario.settings) ?? [],
     start: { consumers: app.instances.length, timeMs: 0 },
   }
 }

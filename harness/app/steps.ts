@@ -19,6 +19,10 @@ const TIMER_MARGIN = 1.3
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER = { everyMs: 500, withinMs: 20_000 }
 
+const PARTLY_RELAYED =
+  'no relayed request had the id of an input, and the service has other connections ' +
+  '(give each database as {relay:HOST:PORT}, and a replica set of MongoDB with directConnection=true)'
+
 const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
   disconnect: 'outputs',
   'kill-before-output': 'outputs',
@@ -119,11 +123,20 @@ export class StepRunner implements ServiceSteps {
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
   async #injectFaults(step: Step, stage: StepStage): Promise<string | undefined> {
+    const app = this.#app
+    const held = HELD[step.name]
+    if (held === 'outputs' && !app.areResultsRelayed && hasOwnConnections(app))
+      return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
+    // The step is carried out all the same, since a loss that it finds is real.
+    const isSuspect = held === 'outputs' && relaysNoId(app) && hasOwnConnections(app)
+    const why = await this.#holdAndHit(step, stage)
+    return isSuspect ? PARTLY_RELAYED : why
+  }
+
+  async #holdAndHit(step: Step, stage: StepStage): Promise<string | undefined> {
     const { name } = step
     const app = this.#app
     const held = HELD[name]
-    if (held === 'outputs' && bypassesRelay(app))
-      return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
     if (held !== undefined) {
       const longMs = Math.max(this.#support.holdMs, TIMER_MARGIN * app.commitEveryMs)
       if (!(await inject(stage, `hold-${held}`))) return `no ${held} came that could be held`
@@ -182,11 +195,16 @@ function inject(stage: StepStage, family: string, nodes: string = APP): Promise<
 }
 
 /** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
-function bypassesRelay(app: App): boolean {
-  return (
-    !app.areResultsRelayed &&
-    app.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
-  )
+function hasOwnConnections(app: App): boolean {
+  return app.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
+}
+
+/** The relay may lead to a cache, and not to the results. A test with `cluster()` does not say whether those are in a database. */
+function relaysNoId(app: App): boolean {
+  const isDatabase =
+    app.scenario.results !== undefined ||
+    app.instances.every(({ gate, database }) => gate.counts.outputs === database.outputs)
+  return isDatabase && app.count('toDatabases') > 0 && app.databaseShows === 'nothing'
 }
 
 function passedIn(app: App): Pick<Step, 'commitsPassed' | 'overtaking'> {

@@ -30,7 +30,9 @@ export function readTemplate(stored: string = USUAL): Template {
       if (name === undefined) throw refuse(`the line '${line}' between the two --- does not have the form NAME: VALUE`)
       return [name, value.trim().replace(/^(["'])(.*)\1$/, '$2')]
     })
-  const { key = ID, ...headers } = Object.fromEntries(fields)
+  // `Key` stays a header too, since a service may read it as one.
+  const usualKey = fields.find(([name]) => name.toLowerCase() === 'key')?.[1] ?? ID
+  const { key = usualKey, ...headers } = Object.fromEntries(fields)
   return { body: text.slice(front.length).trim(), key, headers }
 }
 

@@ -3,6 +3,7 @@
 import type { HeldRequests } from '../core/faults/requests.ts'
 import type { Habit, ServiceMistake } from '../core/results/service.ts'
 import type { ServerAddress } from '../core/server-address.ts'
+import type { Settings } from './options.ts'
 
 export type ServiceSupport = {
   /** The settings that such a test needs, unless the user chooses others. */
@@ -23,11 +24,16 @@ export type ServiceSupport = {
   readonly victims: 'leader' | 'all'
   /** Returns what an instance's command can use, such as `brokers`. The first address is the one that it should prefer. */
   placeholders(addresses: readonly ServerAddress[]): { readonly [name: string]: string }
+  /** Returns the settings of this run that reach only ordeal's own clients. */
+  ignored?(settings: Settings): readonly IgnoredSetting[]
   /** Throws UsageError unless `--from` or `--to` can have this value. */
   checkPlace(option: string, place: string): void
   /** Prepares the brokers at these hosts. Without `to`, the results do not pass through them. */
   connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker>
 }
+
+/** `text` is NAME=VALUE. With the setting, the broker may keep inputs that the service rejects, or drop messages that it otherwise keeps. */
+export type IgnoredSetting = { readonly text: string; readonly effect: 'keeps' | 'drops' | 'none' }
 
 export type Message = {
   readonly body: Buffer
@@ -64,6 +70,10 @@ export type ServiceBroker = {
   follow(): FollowedInstance
   /** Returns what the requests of all instances have shown so far of how the service works. */
   habits(): readonly Habit[]
+  /** Names a way to consume that the service has tried, and that ordeal cannot follow, such as 'a share group'. */
+  unsupported?(): string | undefined
+  /** Returns a sentence for each thing that went untested because ordeal did it in the service's place. */
+  notChecked?(): readonly string[]
   close(): Promise<void>
 }
 

@@ -1,5 +1,6 @@
 /** Defines the resource limits of a node that runs in a container. */
 import * as v from 'valibot'
+import { EnvironmentError } from './errors.ts'
 
 const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
 
@@ -59,4 +60,16 @@ export function formatBytes(bytes: number): string {
   const units = Object.entries(UNIT_BYTES)
   const [unit, size] = units.find(([, each]) => bytes % each === 0) ?? ['b', 1]
   return `${bytes / size}${unit}`
+}
+
+export function logIsFull(node: string, logBytes: number): EnvironmentError {
+  const size = formatBytes(logBytes)
+  return new EnvironmentError(
+    'NODE_LOG_FULL',
+    `${node} has printed ${size}, the most that the log of a node may have`,
+    {
+      hint: `${LIMIT_OPTIONS.logBytes} allows more. The end of the log shows what fills it.`,
+      facts: { node, logBytes },
+    },
+  )
 }

@@ -75,7 +75,14 @@ export function httpClient(options: HttpClientOptions): ClientOpener {
         const response = await new Promise<IncomingMessage>((resolve, reject) => {
           http.request({ host, port, agent, method, path, headers, signal }, resolve).on('error', reject).end(body)
         })
-        return completionOf(request, response.statusCode ?? 0, (await text(response)).trim(), options)
+        const answer = await text(response)
+        if (request.f === 'read' && answer === '' && mayBeCutOff(response))
+          return unsuccessful(
+            request,
+            'NO_BODY',
+            'the connection ended after the headers, which gave no Content-Length',
+          )
+        return completionOf(request, response.statusCode ?? 0, answer.trim(), options)
       } catch (error) {
         if (signal.aborted) return unsuccessful(request, 'NO_ANSWER', `no answer within ${Math.ceil(deadlineMs)} ms`)
         const { code = 'ERROR' } = error as { code?: string }
@@ -86,6 +93,11 @@ export function httpClient(options: HttpClientOptions): ClientOpener {
   }
   const functions = FUNCTIONS.filter((f) => options[f] !== undefined)
   return Object.assign(opener, { functions }, options.status !== undefined && { reportsStatus: true })
+}
+
+/** Only the end of its connection ends such a body, so a server that dies after the headers seems to have sent an empty value. */
+function mayBeCutOff({ statusCode, headers }: IncomingMessage): boolean {
+  return statusCode === 200 && headers['content-length'] === undefined && headers['transfer-encoding'] === undefined
 }
 
 /** The beginning of a body tells its type, and thereby how to escape what is put into it. */

@@ -133,7 +133,7 @@ describe('the report on a service', () => {
     [
       [step('shutdown')],
       { exits: 2, shortened: ['session.timeout.ms'] },
-      /2 times.*session\.timeout\.ms.*heartbeat\.interval\.ms \(5 s/,
+      /instances exited by themselves 2 times in all.*session\.timeout\.ms.*heartbeat\.interval\.ms \(5 s/,
       /server\.group|stale|operations/,
     ],
     [

@@ -73,6 +73,10 @@ export const UNSEEN_END = {
     meaning: "A test's verdict depends on what its `finalRead` lists, and the broker's facts do not show that.",
     remedy: "Pass `finalReadOf: 'results'` or `finalReadOf: 'broker'` to messages().",
   },
+  'unfit-setup': {
+    meaning: 'The results of a service, or the settings of its queues, cannot show what the verdict needs.',
+    remedy: 'Change the set-up as the result says.',
+  },
   'loss-undecided': {
     meaning: 'The last reads miss an acknowledged write, but they may be stale.',
     remedy: 'Treat it as a possible loss. To decide it, run again with reads that must be current.',

@@ -11,7 +11,7 @@ import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
-import { DEFAULT_LIMITS, formatBytes, LIMIT_OPTIONS, type LimitsInForce } from '../../core/node-limits.ts'
+import { DEFAULT_LIMITS, formatBytes, LIMIT_OPTIONS, type LimitsInForce, logIsFull } from '../../core/node-limits.ts'
 import { traitsOf } from './engine/engine.ts'
 import { RUN_LABEL } from './labels.ts'
 import { followLog } from './logs/container-logs.ts'
@@ -138,13 +138,7 @@ export class LimitWatch {
       if (isRefusal(text)) this.#note(outOfProcesses(node, this.#run.processes), new Date(at))
     }
     if (printed.bytes < this.#run.logBytes || this.#ending.signal.aborted) return
-    const size = formatBytes(this.#run.logBytes)
-    this.#ending.abort(
-      new EnvironmentError('NODE_LOG_FULL', `${node} has printed ${size}, the most that the log of a node may have`, {
-        hint: `${LIMIT_OPTIONS.logBytes} allows more. The end of the log shows what fills it.`,
-        facts: { node, logBytes: this.#run.logBytes },
-      }),
-    )
+    this.#ending.abort(logIsFull(node, this.#run.logBytes))
   }
 
   #note(what: string, at: Date): void {

@@ -41,6 +41,7 @@ export async function connect(hosts: readonly string[], from: string, to: string
     results: resultsOf(cluster, to),
     ...serviceView(cluster, traffic, from, to),
     leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
+    unsupported: () => (traffic.hasShareGroup ? 'a share group' : undefined),
     ...following(cluster, traffic),
   }
 }

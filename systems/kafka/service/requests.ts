@@ -12,6 +12,7 @@ export type KafkaRequest = Pick<ServiceRequest, 'kind'> & {
   readonly protocol?: 'classic' | 'consumer'
   readonly subscribed?: readonly string[]
   readonly transactionalId?: string
+  readonly isShared?: true
 }
 
 type Fields = Omit<KafkaRequest, 'kind'>
@@ -69,6 +70,7 @@ const APIS: {
   26: ['commits', 3], // EndTxn
   28: ['other', 3, (body, isCompact) => ({ group: body.readString(isCompact) && body.readString(isCompact) })], // TxnOffsetCommit
   68: ['consume', 0, consumerHeartbeat],
+  76: ['other', 0, () => ({ isShared: true })], // ShareGroupHeartbeat
   88: ['consume', 0, groupOnly], // StreamsGroupHeartbeat
 }
 

@@ -19,6 +19,7 @@ export class Traffic {
   readonly written: Set<string> = new Set()
   /** A transactional id belongs to the instance that initialized it last, which has fenced the others. */
   readonly transactions: Map<string, symbol> = new Map()
+  hasShareGroup = false
   readonly #habits = new Set<Habit>()
   readonly #commitGaps: number[] = []
 
@@ -29,6 +30,7 @@ export class Traffic {
       read: (frame) => {
         const request = requestIn(frame)
         this.#learn(request, instance)
+        if (request.isShared) this.hasShareGroup = true
         if (request.kind === 'commits' && request.group !== undefined) {
           if (committedAt !== undefined) this.#commitGaps.push(now() - committedAt)
           committedAt = now()

@@ -42,6 +42,12 @@ export function serviceBroker(hosts: readonly string[], from: AmqpPlace, to: Amq
     awaitStored: () => sleep(usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now()),
     follow: () => ({ reader: () => new AmqpReader(usage), expire: async () => [] }),
     habits: () => [...(results?.sawTransient ? usage.habits.add('transient') : usage.habits)],
+    notChecked: () =>
+      [...usage.declaredOnQuestion].map(
+        (queue) =>
+          `Ordeal declared ${queue} as a quorum queue when the service asked whether it exists. ` +
+          "If the service declares a missing queue itself, that queue's durability was not tested.",
+      ),
     close: async () => void (await Promise.all([nodes.close(), results?.close()])),
   }
 }

@@ -17,7 +17,9 @@ export function publishOptions({ body, key, headers }: Message): Options.Publish
     ...(key && { 'message-id': key.toString() }),
     ...headers,
   }
-  const properties = Object.fromEntries(PROPERTIES.map(([header, property]) => [property, rest[header]]))
+  // `Content-Type` sets the property too, but stays a header, since a service may read it as one.
+  const given = (header: string) => Object.entries(rest).findLast(([name]) => name.toLowerCase() === header)?.[1]
+  const properties = Object.fromEntries(PROPERTIES.map(([header, property]) => [property, given(header)]))
   for (const [header] of PROPERTIES) delete rest[header]
   return { ...properties, headers: rest, persistent: true, mandatory: true }
 }

@@ -87,7 +87,7 @@ export class AmqpReader implements RequestReader {
       }
       case 'queue.declare': {
         const [queue, flags] = [text(), byte()]
-        if (flags & BIT.passive) return request('other', usage.use('queue', queue))
+        if (flags & BIT.passive) return request('other', usage.ask(queue))
         usage.declareQueue(queue, (flags & (BIT.durable | BIT.exclusiveOrAutoDelete)) === BIT.durable)
         break
       }

@@ -1,5 +1,6 @@
 /** RabbitMQ's part in the test of a service. Only `connect` loads the client library. */
 import type { ServiceSupport } from '../../../harness/contracts/service-support.ts'
+import { ignoredSettings } from './ignored-settings.ts'
 import { parsePlace } from './place.ts'
 
 export const rabbitmqServices: ServiceSupport = {
@@ -31,6 +32,7 @@ export const rabbitmqServices: ServiceSupport = {
     // The URL has no path, because libraries disagree on whether '/' and '/%2F' name the default vhost.
     return { url: `amqp://guest:guest@${brokers[0]}`, brokers: brokers.join(',') }
   },
+  ignored: ignoredSettings,
   checkPlace: parsePlace,
   async connect(hosts, from, to) {
     const { serviceBroker } = await import('./broker.ts')

@@ -15,6 +15,8 @@ export class Usage {
   readonly habits = new Set<Habit>()
   readonly used = { queue: new Set<string>(), exchange: new Set<string>() }
   readonly consumed = new Set<string>()
+  /** Ordeal declared these queues when the service asked whether they exist. */
+  readonly declaredOnQuestion = new Set<string>()
   readonly exchangeTypes = new Map(['direct', 'fanout', 'headers'].map((type) => [`amq.${type}`, type]))
   readonly resultQueue: string | undefined
   readonly hasOutputs: boolean
@@ -69,6 +71,14 @@ export class Usage {
     return this.#once(this.#declared[kind], name, (channel) =>
       kind === 'queue' ? this.#assertQueue(channel, name) : channel.assertExchange(name, 'topic'),
     )
+  }
+
+  /** A passive declaration may be a mere check. The service may also declare the queue itself if the check fails. */
+  ask(queue: string): Wait {
+    const isNew = !this.#declared.queue.has(queue)
+    const wait = this.use('queue', queue)
+    if (isNew && wait !== undefined) this.declaredOnQuestion.add(queue)
+    return wait
   }
 
   bind(kind: AmqpPlace['kind'], name: string, source: string): Wait {

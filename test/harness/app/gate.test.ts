@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { databaseReader } from '../../../harness/app/database.ts'
+import { DatabaseReader } from '../../../harness/app/database.ts'
 import { Gate } from '../../../harness/app/gate.ts'
 
 /** Each letter is a frame: an output, the rest of an output, a commit, a commit that may overtake, and another request. */
@@ -78,9 +78,9 @@ it('finds the same frames however the bytes are split', async () => {
 })
 
 it("takes every request to a database for an output, until one has shown an input's id", () => {
-  const { read } = databaseReader((id) => id === 0x11223344)
+  const reader = new DatabaseReader((id) => id === 0x11223344)
   const requests = ['ping', '\x17\x03\x11"3D', 'ping', 'bind \x11"3D', 'ping', 'bind D3"\x11', 'insert 287454020']
-  expect(requests.map((text) => read(Buffer.from(text)).kind === 'outputs')).toEqual([
+  expect(requests.map((text) => reader.read(Buffer.from(text)).kind === 'outputs')).toEqual([
     true,
     true,
     true,

@@ -7,6 +7,7 @@ import { readTemplate } from '../../../harness/app/template.ts'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { ignoredSettings } from '../../../systems/rabbitmq/service/ignored-settings.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const USUAL = { system: 'kafka', app: './billing {brokers}', from: 'orders', to: 'invoices' }
@@ -17,6 +18,7 @@ it.each([
   [{ app: undefined }, '--from is about your service'],
   [{ app: './billing {broker}' }, 'does not tell the service where the brokers are'],
   [{ app: './billing {brokers} {relay:5432}' }, 'not a host with a port'],
+  [{ app: `./billing {brokers} {relay:\${PGHOST}:5432}` }, 'before the shell expands anything'],
   [{ to: undefined }, 'either --to or --results'],
   [{ to: 'orders' }, 'would count as its own result'],
   [{ message: 'absent.json' }, 'there is no such file'],
@@ -54,6 +56,24 @@ it.each(['utf8', 'utf16le'])('reads a key and headers from a file that Windows s
   const file = join(temporaryFolder(), 'order.json')
   writeFileSync(file, '\uFEFF--- \r\nkey: "c-{id}"\r\n\r\ntype: a:b\r\n---\r\n{"id": {id}}\r\n', encoding)
   expect(readTemplate(file)).toEqual({ key: 'c-{id}', headers: { type: 'a:b' }, body: '{"id": {id}}' })
+})
+
+it('takes Key for the key', () => {
+  expect(readTemplate('---\nKey: c-{id}\n---\n{id}').key).toBe('c-{id}')
+})
+
+it.each([
+  [[], []],
+  [['queue.durable=true', 'queue-type=quorum'], []],
+  [['queue-type=classic'], ['queue-type=classic keeps']],
+  [['queue.x-message-ttl=5'], ['queue.x-message-ttl=5 drops']],
+  [
+    ['queue.x-message-ttl=5', 'dead-letter=on'],
+    ['dead-letter=on keeps', 'queue.x-message-ttl=5 none'],
+  ],
+])('knows what the settings %j of a queue could have changed', async (set, expected) => {
+  const { settings } = await scenarioOf({ system: 'rabbitmq', set })
+  expect(ignoredSettings(settings).map(({ text, effect }) => `${text} ${effect}`)).toEqual(expected)
 })
 
 it.each([

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { appendFile, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { appendFile, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -96,12 +96,16 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
       await once(database.listen(0, '127.0.0.1').unref(), 'listening')
       const rows = `'${join(out, 'rows')}'`
       const options = { to: undefined, results: `cat ${rows}`, nemesis: 'service-steps:kill-before-output' }
+      const { port } = database.address()
+      const besideCache = `${port} {relay-port:127.0.0.1:${port}}`
       const records = await Promise.all(
-        [database.address().port, ''].map((port) => tested(`file ${rows} ${port}`, options)),
+        [port, '', besideCache].map((ports) => tested(`file ${rows} ${ports}`, { ...options, recoveryTime: '8s' })),
       )
+      expect(records[2].app.steps[0].why).toContain('no relayed request had the id of an input')
       expect(records.map(({ verdict, app }) => `${verdict}, ${app.steps[0].outcome}`)).toEqual([
         'unknown, not-reached',
         'valid, nothing-to-hold',
+        'unknown, not-reached',
       ])
     },
   )
@@ -115,6 +119,26 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
     const options = { to: undefined, results: `cat '${rows}'`, nemesis: 'service-steps:disconnect+kill-before-output' }
     const { app } = await tested(`ignores-errors - {relay-port:127.0.0.1:${database.address().port}}`, options)
     expect(app.steps.map(({ mistake }) => mistake)).toEqual(['ignored-error', undefined])
+  })
+
+  it('does not blame a correct service if --results prints only the newest rows', async () => {
+    const rows = `'${join(out, 'newest')}'`
+    const options = { to: undefined, results: `touch ${rows}; tail -50 ${rows}`, nemesis: 'service-steps:shutdown' }
+    const { verdict, doubts } = await tested(`file ${rows}`, options)
+    expect({ verdict, doubts }).toMatchObject({
+      verdict: 'unknown',
+      doubts: expect.arrayContaining([expect.objectContaining({ sentence: expect.stringContaining('then vanished') })]),
+    })
+  })
+
+  it("keeps a secret of the service's command out of all files", async () => {
+    const folder = join(out, 'secret')
+    const app = `export STRIPE_KEY=sk_quince7; echo "using $STRIPE_KEY"; ${toyService('right')}`
+    await tested('', { app, nemesis: 'service-steps:disconnect', out: folder })
+    const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((each) => each.isFile())
+    const texts = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1')).join()
+    expect(texts).toContain('using {secret:STRIPE_KEY}')
+    expect(texts.includes('sk_quince7')).toBe(false)
   })
 
   it('refuses a service that never connects', async () => {

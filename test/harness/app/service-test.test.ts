@@ -2,9 +2,9 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { App } from '../../../harness/app/app.ts'
 import { BrokerInputs } from '../../../harness/app/broker-inputs.ts'
-import { tryWithoutFaults } from '../../../harness/app/calm-phase.ts'
+import { runCalmPhase, tryWithoutFaults } from '../../../harness/app/calm-phase.ts'
 import { conclusionOf } from '../../../harness/app/conclusion.ts'
-import { databaseReader } from '../../../harness/app/database.ts'
+import { DatabaseReader } from '../../../harness/app/database.ts'
 import { endService } from '../../../harness/app/ending.ts'
 import { Feed } from '../../../harness/app/feed.ts'
 import { Gate } from '../../../harness/app/gate.ts'
@@ -49,7 +49,16 @@ function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd =
   feed.rate = 20
   const running = Promise.allSettled([feed.run(), feed.followResults(250)])
   onTestFinished(() => app.stop().then(() => running))
-  return { app, broker, inputs, feed, signal: app.signal, start: { consumers: 0, timeMs: 0 }, patienceMs: PATIENCE_MS }
+  return {
+    app,
+    broker,
+    inputs,
+    feed,
+    signal: app.signal,
+    start: { consumers: 0, timeMs: 0 },
+    patienceMs: PATIENCE_MS,
+    ignoredSettings: [],
+  }
 }
 
 it.each([false, true])(
@@ -106,6 +115,60 @@ it.each([
   const answersMs = performance.now() + afterMs
   service.broker.leftovers = async () => (performance.now() < answersMs ? Promise.reject(new Error('not in sync')) : [])
   expect(await endService(service, 0, true)).toMatchObject({ unsettled })
+})
+
+describe('a set-up that cannot show a loss', () => {
+  const calm = { inputs: 40, handled: 40, resultsEach: 1 }
+  const concluded = (service) =>
+    conclusionOf(
+      { service, steps: new StepRunner(service.app), calm, load: { afterId: 0 } },
+      new HistoryBuilder().finish(),
+    )
+
+  async function withLosses(options) {
+    skipWaits()
+    const service = fed(options)
+    await sleep(1_000)
+    service.feed.stop()
+    service.broker.leftovers = async () => []
+    return service
+  }
+
+  it.each([
+    ['keeps', ['rejects'], expect.stringContaining('did not apply a=b, which could have kept them'), []],
+    ['keeps', [], null, []],
+    ['drops', ['rejects'], null, ['unfit-setup']],
+    ['none', ['rejects'], null, []],
+  ])("has a queue's setting that %s, and the habits %j", async (effect, habits, unsettled, codes) => {
+    const service = { ...(await withLosses()), ignoredSettings: [{ text: 'a=b', effect }] }
+    service.broker.habits = () => habits
+    expect(await endService(service, 0, true)).toMatchObject({ unsettled })
+    const { warnings, causes } = concluded(service)
+    expect(warnings).toEqual([expect.stringContaining('left out a=b')])
+    expect(causes[0].doubts?.map(({ code }) => code) ?? []).toEqual(codes)
+  })
+
+  it.each([
+    ['one', 1, null],
+    ['all', Infinity, expect.stringContaining('vanished between two reads')],
+  ])('may have hidden the results of %s of the missing inputs', async (_, count, unsettled) => {
+    const service = await withLosses()
+    const inputs = [...service.feed.ledger.inputs.keys()].slice(0, count)
+    for (const id of inputs) service.inputs.printed.mayBeUnread.add(id)
+    expect(await endService(service, 0, true)).toMatchObject({ unsettled, places: [{ inputs }] })
+  })
+
+  it('says that replies were not read', async () => {
+    const { notChecked } = concluded(await withLosses({ message: '---\nReply-To: q\n---\n{id}' }))
+    expect(notChecked).toContainEqual(expect.stringContaining('did not read the replies'))
+  })
+
+  it('has a share group, which is refused by name', async () => {
+    skipWaits()
+    const service = fed()
+    service.broker.unsupported = () => 'a share group'
+    await expect(runCalmPhase(service, () => {})).rejects.toThrow('reads through a share group')
+  })
 })
 
 it('a feed that does not follow its results sends a whole backlog, but none of it after its stop', async () => {
@@ -187,7 +250,9 @@ it.each([IDS.min, IDS.max + 50_000_000])(
   async (id) => {
     const gate = new Gate()
     const passed = []
-    const stream = gate.pass(databaseReader((each) => each === id)).on('data', (bytes) => passed.push(String(bytes)))
+    const stream = gate
+      .pass(new DatabaseReader((each) => each === id))
+      .on('data', (bytes) => passed.push(String(bytes)))
     const send = (text) => new Promise((done) => stream.write(text, () => setImmediate(done)))
     await send(`INSERT ${id}`)
     gate.hold(1, 'outputs')

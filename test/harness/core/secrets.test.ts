@@ -28,7 +28,7 @@ describe('secrets in a command', () => {
   it.each([
     ['STRIPE_KEY=sk_one1 ./billing sk_one1', 'STRIPE_KEY=# ./billing #'],
     ["env SECRET_KEY_BASE='a b' rails", "env SECRET_KEY_BASE='#' rails"],
-    ['sh -c \'export REDISCLI_AUTH="plain"; redis-cli\'', 'sh -c \'export REDISCLI_AUTH="#"; redis-cli\''],
+    ['sh -c \'export REDISCLI_AUTH="quince"; redis-cli\'', 'sh -c \'export REDISCLI_AUTH="#"; redis-cli\''],
     ['JAVA_OPTS="-Xmx1g -Dstripe.key=sk_two2" java', 'JAVA_OPTS="-Xmx1g -Dstripe.key=#" java'],
   ])('are recognised by the name of their variable in %s', (typed, hidden) => {
     const environment = {}

@@ -26,6 +26,16 @@ async function storeThat(answer, options = {}) {
 
 describe('httpClient', () => {
   it.each([
+    ['', 'fail'],
+    ['7', 'ok'],
+  ])('takes the body %j of a read without a length for %s', async (body, type) => {
+    const { invoke } = await storeThat(({ socket }) =>
+      socket.end(`HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n${body}`),
+    )
+    expect(await invoke(READ)).toMatchObject({ type })
+  })
+
+  it.each([
     [{}, 'PUT /kv/%22%24%26 7', 'text/plain'],
     [{ write: 'GET /set?k={key}&v={value}' }, 'GET /set?k=%22%24%26&v=7 ', undefined],
     [{ write: 'POST / {"{key}": "{value}"}' }, 'POST / {"\\"$&": "7"}', 'application/json'],

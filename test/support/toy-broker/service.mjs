@@ -4,8 +4,9 @@ import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
 const COMMIT_EVERY_MS = 4_000
-const [address, style, file, databasePort] = process.argv.slice(2)
+const [address, style, file, databasePort, cachePort] = process.argv.slice(2)
 if (style === 'file' && databasePort) connect(Number(databasePort), '127.0.0.1')
+if (cachePort) connect(Number(cachePort), '127.0.0.1').write('ping')
 
 const insert = (id) =>
   connect(Number(databasePort), '127.0.0.1', function () {

@@ -82,6 +82,13 @@ describe("the reader of a service's AMQP frames", () => {
     await read(...frames).at(-1).after
     expect(calls).toEqual(expected)
   })
+
+  it('notes a queue that ordeal declares because the service asks for it', () => {
+    const { read, usage } = service()
+    const ask = (queue) => method(50, 10, [queue, 1])
+    read(method(50, 10, ['in', 2]), ask('in'), ask('other'), ask('out'))
+    expect([...usage.declaredOnQuestion]).toEqual(['out'])
+  })
 })
 
 describe("a service's places and messages on RabbitMQ", () => {
@@ -100,6 +107,11 @@ describe("a service's places and messages on RabbitMQ", () => {
       'message-id': '7',
       'content-type': 'application/json',
     })
+  })
+
+  it('ignores the case of the name of a property', () => {
+    const message = { body: Buffer.from('{}'), headers: { 'Content-Type': 'text/plain' } }
+    expect(publishOptions(message)).toMatchObject({ contentType: 'text/plain', headers: message.headers })
   })
 
   it("tells delay queues from dead letters, and leaves out other services' queues", () => {

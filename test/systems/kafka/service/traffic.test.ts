@@ -46,6 +46,12 @@ describe('the reader of Kafka requests', () => {
     expect(requestIn(join(api, 'm'))).toEqual({ ...joined, protocol: 'classic', subscribed: ['orders'] })
   })
 
+  it('notices a share group, and does not take it for a consumer', () => {
+    const traffic = new Traffic()
+    const heartbeat = frame(76, 1, kafka.Writer.create().appendString('g'), true)
+    expect([traffic.reader(Symbol()).read(heartbeat), traffic.hasShareGroup]).toEqual([{ kind: 'other' }, true])
+  })
+
   it('reads the ids of topics from version 13 of Produce', () => {
     const id = '01234567-89ab-cdef-0123-456789abcdef'
     const body = kafka.Writer.create().appendString(null).appendInt16(-1).appendInt32(100)
