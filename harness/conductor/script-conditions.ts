@@ -55,7 +55,7 @@ function lookingFor(
       if (search === undefined) return () => ({ seen: 'no message can be seen' })
       return () =>
         after(search(leftMs()), (records) =>
-          records === undefined ? { seen: 'not all of them came' } : { met: { records } },
+          records === undefined ? { seen: 'a message is missing' } : { met: { records } },
         )
     }
     case 'ready': {

@@ -32,7 +32,7 @@ export function delay(links: Grudge, ms: number): Step<boolean> {
 export function cutAndBegin(grudge: Grudge, calls: readonly ScriptCall[]): Step<readonly number[]> {
   return checkedStep(cutAndBegin, { nodes: Object.entries(grudge).flat(2) }, function* (): Step<readonly number[]> {
     const { operations = [], impugned } = yield { do: 'cut', grudge, calls }
-    if (impugned !== undefined) throw new NotReached(`the cut is not in force: ${impugned}`)
+    if (impugned !== undefined) throw new NotReached('a measurement did not confirm the cut')
     return operations
   })
 }

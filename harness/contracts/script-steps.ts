@@ -7,6 +7,7 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ClientRequest, Completion } from './client.ts'
+import { conditionText } from './condition-text.ts'
 import { type Condition, NotReached, type ScriptAnswer } from './script.ts'
 import { checkedStep, type Step } from './script-calls.ts'
 
@@ -81,7 +82,7 @@ export function succeed(node: string, request: ClientRequest, deadlineMs: number
  */
 export function kill(...nodes: readonly string[]): Step<number> {
   return checkedStep(kill, { nodes }, function* () {
-    return required(yield { do: 'kill', nodes }, `kill of ${nodes.join(', ')}`)
+    return required(yield { do: 'kill', nodes }, `the kill of ${nodes.join(', ')}`)
   })
 }
 
@@ -93,7 +94,7 @@ export function kill(...nodes: readonly string[]): Step<number> {
  */
 export function powerOff(...nodes: readonly string[]): Step<number> {
   return checkedStep(powerOff, { nodes }, function* () {
-    return required(yield { do: 'power', nodes }, `power loss of ${nodes.join(', ')}`)
+    return required(yield { do: 'power', nodes }, `the power loss of ${nodes.join(', ')}`)
   })
 }
 
@@ -104,7 +105,7 @@ export function powerOff(...nodes: readonly string[]): Step<number> {
  */
 export function pause(...nodes: readonly string[]): Step<number> {
   return checkedStep(pause, { nodes }, function* () {
-    return required(yield { do: 'pause', nodes }, `pause of ${nodes.join(', ')}`)
+    return required(yield { do: 'pause', nodes }, `the pause of ${nodes.join(', ')}`)
   })
 }
 
@@ -117,7 +118,7 @@ export function pause(...nodes: readonly string[]): Step<number> {
  */
 export function resume(...nodes: readonly string[]): Step<number> {
   return checkedStep(resume, { nodes }, function* () {
-    return required(yield { do: 'resume', nodes }, `resuming of ${nodes.join(', ')}`)
+    return required(yield { do: 'resume', nodes }, `the resuming of ${nodes.join(', ')}`)
   })
 }
 
@@ -129,7 +130,7 @@ export function resume(...nodes: readonly string[]): Step<number> {
  */
 export function clockRate(ratePpm: number, ...nodes: readonly string[]): Step<number> {
   return checkedStep(clockRate, { nodes }, function* () {
-    return required(yield { do: 'clock', nodes, ratePpm }, `clock rate of ${nodes.join(', ')}`)
+    return required(yield { do: 'clock', nodes, ratePpm }, `the clock rate of ${nodes.join(', ')}`)
   })
 }
 
@@ -141,7 +142,7 @@ export function clockRate(ratePpm: number, ...nodes: readonly string[]): Step<nu
  */
 export function start(...nodes: readonly string[]): Step<number> {
   return checkedStep(start, { nodes }, function* () {
-    return required(yield { do: 'start', nodes }, `start of ${nodes.join(', ')}`)
+    return required(yield { do: 'start', nodes }, `the start of ${nodes.join(', ')}`)
   })
 }
 
@@ -153,7 +154,7 @@ export function start(...nodes: readonly string[]): Step<number> {
  */
 export function remove(...nodes: readonly string[]): Step<number> {
   return checkedStep(remove, { nodes }, function* () {
-    return required(yield { do: 'remove', nodes }, `removal of ${nodes.join(', ')}`)
+    return required(yield { do: 'remove', nodes }, `the removal of ${nodes.join(', ')}`)
   })
 }
 
@@ -289,24 +290,14 @@ export function statusOf(node: string): Step<NodeStatus> {
 function* waitFor(condition: Condition, deadlineMs: number): Step<NonNullable<ScriptAnswer['met']>> {
   const { met, seen } = yield { do: 'wait-for', condition, deadlineMs }
   if (met === undefined)
-    throw new NotReached(`not within ${deadlineMs} ms: ${conditionText(condition)}; ${seen ?? 'nothing seen'}`)
+    throw new NotReached(
+      `ordeal waited ${deadlineMs} ms in vain for ${conditionText(condition)} (${seen ?? 'nothing was seen'})`,
+    )
   return met
 }
 
-function conditionText(condition: Condition): string {
-  switch (condition.is) {
-    case 'leader':
-      return `a leader among ${condition.among.join(', ')} in a term above ${condition.termAbove}`
-    case 'messages':
-      return `messages ${JSON.stringify(condition.all)}`
-    case 'ready':
-      return `${condition.nodes.join(', ')} serve`
-    case 'caught-up':
-      return `${condition.nodes.join(', ')} have applied one index, ${condition.indexAtLeast} or later`
-  }
-}
-
 function required({ timeNs, impugned }: ScriptAnswer, what: string): number {
-  if (impugned !== undefined) throw new NotReached(`${what} is not in force: ${impugned}`)
-  return timeNs
+  if (impugned === undefined) return timeNs
+  // A measurement that is no text means little in a sentence, and the history has it.
+  throw new NotReached(`a measurement did not confirm ${what}${impugned.startsWith('"') ? `: ${impugned}` : ''}`)
 }

@@ -193,7 +193,7 @@ describe('the conductor of scripts', () => {
       { ask: 'perform', step: { port: 'clock', do: 'set', nodes: ['n1'], ratePpm: 500 } },
       { ask: 'measure', check: { port: 'clock', nodes: ['n1'], ratePpm: 500 } },
     ])
-    expect(error).toEqual(new NotReached('clock rate of n1 is not in force: {"n1":0}'))
+    expect(error).toEqual(new NotReached('a measurement did not confirm the clock rate of n1'))
   })
 
   it('replaces one partition with another, heals it on an empty grudge, and ignores a second heal', () => {

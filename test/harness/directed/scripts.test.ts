@@ -92,7 +92,7 @@ describe('leader-crash-after-commit', () => {
     const isLate = (command: ScriptCommand) => command.do === 'wait-for' && command.condition.is === 'messages'
     expect(
       runScript(NAME, 'full', (command) => (isLate(command) ? ({ met: undefined } as never) : undefined)).notReached,
-    ).toMatch(/not within/)
+    ).toMatch(/ms in vain for/)
   })
 
   it('pauses the followers before the write in the packets form, and cuts them off before it resumes them', () => {
@@ -240,7 +240,7 @@ describe.each(['minority-write-rolled-back', 'minority-write-committed-later'])(
       const lateWait = command.do === 'wait-for' && commands.some(({ do: what }) => what === 'kill')
       return lateWait ? ({ met: undefined } as never) : unacknowledged(command, commands)
     }
-    for (const form of forms) expect(runScript(name, form, nobody).notReached).toMatch(/not within/)
+    for (const form of forms) expect(runScript(name, form, nobody).notReached).toMatch(/ms in vain for/)
   })
 })
 
@@ -305,6 +305,6 @@ describe('every script', () => {
             name,
             impugned,
           ).notReached,
-        ).toMatch(/not in force/)
+        ).toMatch(/did not confirm/)
   })
 })

@@ -226,7 +226,9 @@ describe('the script runtime for containers', () => {
           yield* leaderAmong(['n2'], 0, 30)
         })(),
       ),
-    ).rejects.toThrow('not within 30 ms: a leader among n2 in a term above 0; n1: leader n1, term 1, applied 0')
+    ).rejects.toThrow(
+      'waited 30 ms in vain for a leader among n2 in a term above 0 (n1: leader n1, term 1, applied 0; ',
+    )
   })
 
   it('gives the time of a message on the clock of the attempt', async () => {

@@ -115,8 +115,16 @@ describe('the script runtime for the simulator', () => {
       run(function* () {
         yield* leaderAmong(['n2'], 0, 30)
       }),
-    ).toThrow('not within 30 ms: a leader among n2 in a term above 0; n1: leader n1, term 1, applied 0')
+    ).toThrow('waited 30 ms in vain for a leader among n2 in a term above 0 (n1: leader n1, term 1, applied 0; ')
     expect(cluster.nowNs()).toBe(30 * MS)
+  })
+
+  it('says in words which message never came', () => {
+    expect(() =>
+      setUp().run(function* () {
+        yield* messages([{ type: 'vote', from: ['n1', 'n2'], to: ['n3'], termAtLeast: 99, fates: ['held'] }], 30)
+      }),
+    ).toThrow("in vain for a message 'vote' from n1 or n2 to n3 in term 99 or later that is held (")
   })
 
   it('searches the whole trace for messages, and returns the first match of each pattern', () => {
@@ -153,7 +161,7 @@ describe('the script runtime for the simulator', () => {
       run(function* () {
         yield* ready(['n1', 'n2'], 100)
       }),
-    ).toThrow('not within 100 ms: n1, n2 serve; n1, n2 do not answer')
+    ).toThrow('waited 100 ms in vain for n1 and n2 to serve (n1, n2 do not answer)')
   })
 
   it('returns the Raft status of a node', () => {
