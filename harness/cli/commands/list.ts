@@ -36,6 +36,7 @@ import { WORKLOADS } from '../../workloads/index.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 import { anomalyRows } from './anomaly-rows.ts'
+import { scenarioList } from './scenario-list.ts'
 
 const WIDTH = 80
 /** The summary of a system shows only this many values of a setting, so that it fits one screen. */
@@ -108,11 +109,9 @@ export type ListOptions = { readonly all?: boolean }
 export function list(kind: string, name?: string, { all = false }: ListOptions = {}): number {
   const listings = Object.hasOwn(KINDS, kind) ? KINDS[kind]?.() : undefined
   if (listings === undefined) throw unknownName('UNKNOWN_KIND', 'kind', kind, Object.keys(KINDS))
-  print(
-    name === undefined
-      ? table(listings.map((one) => [one.name, one.summary]))
-      : pasteable(detailsOf(listings, kind, name, all)),
-  )
+  if (name !== undefined) print(pasteable(detailsOf(listings, kind, name, all)))
+  else if (kind === 'scenarios') print(pasteable(scenarioList(SCENARIOS, all)))
+  else print(table(listings.map((one) => [one.name, one.summary])))
   return EXIT.valid
 }
 

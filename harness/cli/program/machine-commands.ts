@@ -10,7 +10,7 @@ export function addList(program: Command, ended: Ended): void {
     .description('Lists what ordeal has. With NAME, shows one in detail: settings, promises, outcomes.')
     .argument('<kind>', 'systems, workloads, scenarios, nemeses, plans, verbs, checkers or models')
     .argument('[name]')
-    .option('--all', 'with NAME: everything, such as the sources of promises')
+    .option('--all', 'everything, such as the sources of a system’s promises')
     .action(async (kind, name, options) =>
       ended(await (await import('../commands/list.ts')).listAll(kind, name, options)),
     )

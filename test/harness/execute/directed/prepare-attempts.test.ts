@@ -135,10 +135,19 @@ describe('ordeal guarantees refuses', () => {
 
 describe('ordeal list scenarios', () => {
   it('lists each scenario with its guarantee, and shows the upstream issue of a named one', async () => {
-    const all = await ordealHere(['list', 'scenarios'])
+    const all = await ordealHere(['list', 'scenarios', '--all'])
     for (const { name, summary } of SCENARIOS) expect(all.stdout).toMatch(new RegExp(`${name} +${escaped(summary)}`))
     const one = await ordealHere(['list', 'scenarios', 'watch-from-future-revision'])
     expect(one).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('20221') })
+  })
+
+  it('begins with the two guarantees, and only names the reproductions of single bugs', async () => {
+    const [survives, rolledBack, ...rest] = (await ordealHere(['list', 'scenarios'])).stdout.split('\n\n')
+    expect(survives).toMatch(/^A committed entry survives.*leader-crash-after-commit.*acknowledged-record-survives/s)
+    expect(rolledBack).toMatch(/^An entry that was not committed.*minority-write-rolled-back.*-committed-later/s)
+    const { name, summary } = SCENARIOS.find(({ upstream }) => upstream !== undefined)
+    expect(rest.join()).toContain(name)
+    expect(rest.join()).not.toContain(summary)
   })
 })
 
