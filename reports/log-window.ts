@@ -8,6 +8,7 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly } from '../harness/core/verdict.ts'
 import { operationsOf } from './operation-view.ts'
 import { distinctAnomalies } from './run-sentences.ts'
+import { withFoldedFrames } from './stack-frames.ts'
 import { clipped, visibleLine } from './visible.ts'
 
 /** Logs are read for as many witnesses as the page shows in full. */
@@ -19,10 +20,17 @@ const FIELD_LENGTH = 60
 /** A log line is shown only if it lies within this distance of the end of the witness. */
 const REACH_NS = 10e9
 const OPS_LOOKED_AT = 64
+/** An excerpt has up to this many further lines of each of the `EVENTS`, for each node. */
+const MOST_OF_EVENT = 3
+/** These match the words in which servers say that they have cut their logs short, and that the leader has changed. */
+const EVENTS = [
+  /\b(truncat(ed?|ing|ion)|overwrit(e|ing|ten)|found conflict|term mismatch|clearing log suffix|roll(ed|ing) back)\b(?!.*no effect)/i,
+  /\b(elected|election won|starting (a new )?election|stepping down|at leader epoch)\b|(became|entering|new|lost|changed|->|transition to) leader\b/i,
+]
 
 export type LogLine = { readonly timeNs: number; readonly text: string }
 
-/** `lines` holds the node's nearest log lines in order of time. It is empty if the node logged nothing then. */
+/** `lines` holds the node's nearest log lines and its `eventLines`, in order of time. It is empty if the node logged nothing then. */
 export type NodeLines = { readonly node: string; readonly lines: readonly LogLine[] }
 
 export type LogWindow = { readonly atNs: number; readonly nodes: readonly NodeLines[] }
@@ -56,6 +64,37 @@ export function caughtAt(history: History, { ops, assertion }: Anomaly): number 
   return ends.length === 0 ? undefined : Math.max(...ends)
 }
 
+/** Returns the time at which the first of the witnesses that end at `atNs` begins, and its key. */
+export function witnessEndingAt(record: RunRecord, history: History, atNs: number): WitnessStart {
+  const anomaly = distinctAnomalies(record).find((each) => caughtAt(history, each.anomaly) === atNs)?.anomaly
+  const [first] = operationsOf(history, anomaly?.ops.slice(0, 1) ?? []).operations
+  return { fromNs: first?.startNs ?? atNs, key: anomaly?.key }
+}
+
+type WitnessStart = { readonly fromNs: number; readonly key: string | undefined }
+
+/** Returns true if the line is about a truncation or an election. */
+export function isOfEvent({ text }: LogLine): boolean {
+  return EVENTS.some((pattern) => pattern.test(text))
+}
+
+/**
+ * Returns a few lines about truncations and elections during a witness. A write is often lost long before the read that
+ * misses it. So the lines nearest to the witness's start come first, after those that name its key.
+ */
+export function eventLines(all: readonly LogLine[], { fromNs, key }: WitnessStart, atNs: number): readonly LogLine[] {
+  const during = all.filter(({ timeNs }) => timeNs >= fromNs - REACH_NS && timeNs <= atNs + REACH_NS)
+  const namesKey = ({ text }: LogLine) => Number(key !== undefined && text.split(/[^\w.]/).includes(key))
+  const isEarly = ({ timeNs }: LogLine) => Number(timeNs < fromNs)
+  const distance = ({ timeNs }: LogLine) => Math.abs(timeNs - fromNs)
+  return EVENTS.flatMap((pattern) =>
+    during
+      .filter(({ text }) => pattern.test(text))
+      .sort((a, b) => namesKey(b) - namesKey(a) || isEarly(a) - isEarly(b) || distance(a) - distance(b))
+      .slice(0, MOST_OF_EVENT),
+  ).map(shortLine)
+}
+
 /** Returns the distinct end times of the witnesses that the page shows in full. */
 export function logMoments(record: RunRecord, history: History): readonly number[] {
   const shown = distinctAnomalies(record).slice(0, MOST_MOMENTS)
@@ -73,12 +112,13 @@ export function linesAround(text: string, zeroMs: number, atNs: number): readonl
   return [...before, ...after].map(shortLine).sort((a, b) => a.timeNs - b.timeNs)
 }
 
-/** Returns the lines that have a timestamp. By default those of the node's start-up, before time 0, are left out. */
+/** Returns the lines that have a timestamp, with their stack traces folded. By default those of the node's start-up, before time 0, are left out. */
 export function stampedLines(text: string, zeroMs: number, fromNs = 0): readonly LogLine[] {
-  return text.split('\n').flatMap((line) => {
+  const lines = text.split('\n').flatMap((line) => {
     const timeNs = stampOf(line, zeroMs)
     return timeNs === undefined || timeNs < fromNs ? [] : [{ timeNs, text: line.slice(line.indexOf(' ') + 1) }]
   })
+  return withFoldedFrames(lines)
 }
 
 export function shortLine({ timeNs, text }: LogLine): LogLine {

@@ -12,6 +12,9 @@ import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import { instancesOf } from '../harness/core/service.ts'
 import { unlessThrown } from '../harness/core/unless-thrown.ts'
 import {
+  eventLines,
+  isOfEvent,
+  type LogLine,
   type LogWindow,
   linesAround,
   logMoments,
@@ -21,6 +24,7 @@ import {
   stampedLines,
   stampOf,
   variedLines,
+  witnessEndingAt,
 } from './log-window.ts'
 
 const MOST_NODES = 16
@@ -45,18 +49,22 @@ export function readNodeLogs(directory: string, record: RunRecord, history: Hist
   if (!Number.isFinite(zeroMs) || moments.length === 0 || record.app !== undefined) return []
   const nodes = nodesIn(join(directory, 'nodes'))
   if (nodes.length === 0) return []
-  return moments.map((atNs) => ({
-    atNs,
-    nodes: nodes.map((node) => ({
-      node,
-      lines: linesAround(textNear(directory, node, zeroMs, atNs, WINDOW_BYTES).text, zeroMs, atNs),
-    })),
-  }))
+  return moments.map((atNs) => {
+    const start = witnessEndingAt(record, history, atNs)
+    const linesOf = (node: string) => {
+      const near = linesAround(textNear(directory, node, zeroMs, atNs, WINDOW_BYTES).text, zeroMs, atNs)
+      const { text } = textNear(directory, node, zeroMs, start.fromNs, RUN_BYTES)
+      const both = [...near, ...eventLines(stampedLines(text, zeroMs), start, atNs)]
+      const distinct = new Map(both.map((line) => [`${line.timeNs} ${line.text}`, line]))
+      return [...distinct.values()].sort((a, b) => a.timeNs - b.timeNs)
+    }
+    return { atNs, nodes: nodes.map((node) => ({ node, lines: linesOf(node) })) }
+  })
 }
 
 /**
- * Returns the log lines of the whole run. Of a long log it keeps those nearest to the first witness, or to the start if
- * there is none. The result is undefined if the nodes kept no logs.
+ * Returns the log lines of the whole run. Of a long log it keeps those about truncations and elections, and those nearest
+ * to the first witness, or to the start if there is none. The result is undefined if the nodes kept no logs.
  */
 export function readRunLog(directory: string, record: RunRecord, history: History): RunLog | undefined {
   const zeroMs = Date.parse(record.zeroAt ?? '')
@@ -67,11 +75,10 @@ export function readRunLog(directory: string, record: RunRecord, history: Histor
   const logs = nodes.map((node) => {
     const { text, isWhole } = textNear(directory, node, zeroMs, atNs, RUN_BYTES)
     const all = stampedLines(text, zeroMs)
-    const from = Math.max(
-      0,
-      Math.min(all.findLastIndex(({ timeNs }) => timeNs <= atNs) - (most >> 1), all.length - most),
-    )
-    const lines = all.slice(from, from + most).map((line) => ({ node, ...shortLine(line) }))
+    const events = new Set(nearest(all.filter(isOfEvent), atNs, most >> 1))
+    const others = all.filter((line) => !events.has(line))
+    const kept = new Set([...events, ...nearest(others, atNs, most - events.size)])
+    const lines = all.filter((line) => kept.has(line)).map((line) => ({ node, ...shortLine(line) }))
     return { lines, isWhole: isWhole && lines.length === all.length }
   })
   return {
@@ -111,6 +118,13 @@ export function readStepLogs(directory: string, { zeroAt = '', story }: ScriptRe
     })
     return { title, fromNs, toNs, ...merged(parts) }
   })
+}
+
+/** Returns `most` consecutive lines around this time. */
+function nearest(lines: readonly LogLine[], atNs: number, most: number): readonly LogLine[] {
+  const middle = lines.findLastIndex(({ timeNs }) => timeNs <= atNs)
+  const from = Math.max(0, Math.min(middle - (most >> 1), lines.length - most))
+  return lines.slice(from, from + most)
 }
 
 function merged(logs: readonly RunLog[]): RunLog {

@@ -1,4 +1,5 @@
 /** Picks the line of a server's log that explains why the server stopped, so that a summary need not quote a stack trace. */
+import { withFoldedFrames } from './stack-frames.ts'
 import { clipped } from './visible.ts'
 
 /** The lines that most likely say why a server stopped, with the best guess first. */
@@ -21,7 +22,9 @@ export function tellingLine(lines: readonly string[]): string | undefined {
 /** Returns the last lines of a log. If the line that says why the server stopped comes earlier, it replaces the first of them. */
 export function logExcerpt(lines: readonly string[], most: number): readonly string[] {
   const telling = tellingLine(lines)
-  const last = lines.slice(-most)
+  const last = withFoldedFrames(lines.map((text) => ({ text })))
+    .slice(-most)
+    .map(({ text }) => text)
   const isShown = telling === undefined || last.some((line) => line.trim() === telling)
   return (isShown ? last : [telling, '…', ...last.slice(1)]).map((line) => clipped(line, LONGEST_LINE))
 }

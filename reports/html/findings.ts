@@ -192,6 +192,8 @@ function logLines(window: LogWindow | undefined, number: number, isOpen: boolean
   const logTable = table(LOG_COLUMNS, [...rows.slice(0, split), caught, ...rows.slice(split)])
   const body = lines(
     rows.length > 0 && scrollable(`Lines of the nodes’ logs around witness ${number}`, logTable, 'flowing'),
+    rows.length > 0 &&
+      note('These are the lines nearest to the end of the witness, and some on truncations and elections.'),
     silent.length > 0 && note(`${listed(silent)} wrote nothing within 10 s of it.`),
   )
   return details('What the nodes logged at that time', [NEWLINE, body], 'node-lines', isOpen)

@@ -2,8 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { linesAround, logMoments, stampOf } from '../../reports/log-window.ts'
+import { linesAround, logMoments, stampOf, witnessEndingAt } from '../../reports/log-window.ts'
 import { readNodeLogs, readRunLog } from '../../reports/read-node-logs.ts'
+import { losingRun } from '../support/losing-run.ts'
+import { temporaryFolder } from '../support/ordeal-command.ts'
 import { invalidRun, validRun } from '../support/sample-run.ts'
 
 const ZERO = '2026-08-05T14:13:12.500Z'
@@ -48,6 +50,34 @@ describe('a line of a node’s log', () => {
     for (const each of lines) expect(each.text.length).toBeLessThanOrEqual(200)
     expect(linesAround(line(-1e9, 'starting') + line(30e9, 'late'), ZERO_MS, 2e9)).toEqual([])
   })
+})
+
+it('the logs of a run keep a truncation and an election that lie far from the end of the witness', () => {
+  const { record, history } = losingRun()
+  const [moment] = logMoments(record, history)
+  const { fromNs, key } = witnessEndingAt(record, history, moment)
+  const told = ['n2 became leader at term 3', `[UnifiedLog partition=${key}-0] Truncating to offset 24`]
+  const noise = ['Truncating to 0 has no effect', 'unclean.leader.election.enable = false', 'selected a peer']
+  const folder = temporaryFolder()
+  mkdirSync(join(folder, 'nodes', 'n1'), { recursive: true })
+  const early = [...noise, ...Array(5).fill('[UnifiedLog partition=other-0] Truncating to offset 7'), ...told]
+  const log = [
+    ...early.map((text, i) => line(fromNs + (i + 1) * 1e6, text)),
+    ...Array.from({ length: 5000 }, (_, i) => line(moment - 6e9 + i * 1e6, `heartbeat ${i}`)),
+    line(moment - 2e6, 'java.io.IOException: closed'),
+    ...Array(12).fill(line(moment - 1e6, '\tat a.B.c(B.java:1)')),
+  ]
+  writeFileSync(join(folder, 'nodes', 'n1', 'server.log'), log.join(''))
+  const timed = { ...record, zeroAt: ZERO }
+  const excerpt = readNodeLogs(folder, timed, history)[0].nodes[0].lines.map(({ text }) => text)
+  const onTimeline = readRunLog(folder, timed, history).lines.map(({ text }) => text)
+
+  expect(moment - fromNs).toBeGreaterThan(20e9)
+  for (const shown of [excerpt, onTimeline]) {
+    expect(shown).toEqual(expect.arrayContaining(told))
+    expect(shown.filter((text) => noise.includes(text))).toEqual([])
+    expect(shown.slice(-2)).toEqual(['java.io.IOException: closed', '(12 stack frames) at a.B.c(B.java:1)'])
+  }
 })
 
 describe('the node logs of a run', () => {
