@@ -52,7 +52,9 @@ export function faultViews(record: RunRecord): readonly FaultView[] {
     const asked = target === 'plan' ? (step?.text ?? type) : `${type} ${target}`
     const hit = nodesText(summary, record.ownFamilies)
     // Omit the requested target if it differs from the nodes hit, as in 'flap all (n1, n2)', or if it only repeats them, as for `cut`.
-    const plain = withNodes(chosen !== undefined || type === 'cut' ? type : asked, hit)
+    // A fault on 'all' spares the nodes on which another fault would keep it from being measured, such as dead ones.
+    const hasSpared = target === 'all' && summary.nodes.length > 0 && summary.nodes.length < record.scenario.nodes
+    const plain = withNodes(chosen !== undefined || hasSpared || type === 'cut' ? type : asked, hit)
     const label = summary.held === undefined ? plain : `${type} ${hit} at ${quotedLine(summary.held)}`
     return {
       summary,

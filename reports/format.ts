@@ -25,6 +25,14 @@ export function threeDigits(number: number): string {
   return number >= 100 ? number.toFixed(0) : number.toFixed(1)
 }
 
+/** Quotes the numbers in a register's call or value, because they count up together with its revisions and log indexes. */
+export function withQuotedValues(text: string): string {
+  return text
+    .replace(/^cas \[(\S+), (\S+)\]$/, 'cas $1 to $2')
+    .replace(/^(write |cas |)(-?\d+)(?=$| to )/, '$1“$2”')
+    .replace(/ to (-?\d+)$/, ' to “$1”')
+}
+
 /** Separates thousands with a narrow no-break space, as ISO 80000 recommends: '15 312'. */
 export function count(number: number): string {
   return String(number).replace(/\B(?=(\d{3})+$)/g, '\u202f')

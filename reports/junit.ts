@@ -41,7 +41,7 @@ const MESSAGE_LENGTH = 500
 /** `planFile` is given if the run's folder has a plan.yaml. Failures then point to it. */
 export function junitReport(record: RunRecord, planFile?: { readonly folder: string | undefined }): string {
   const next = planFile === undefined || !hasFaults(record) ? [] : nextSteps(record, planFile.folder)
-  const totals = totalsText(totalsOf(record), damagesOf(record))
+  const totals = totalsText(totalsOf(record), damagesOf(record)) || 'none apply'
   const cases = casesOf(record).map((each) =>
     each.result === 'failure' || each.result === 'error'
       ? { ...each, text: [`Totals: ${totals}`, each.text, ...next].join('\n') }

@@ -1,6 +1,7 @@
 /** Describes the outages of a run, in the same words for the terminal, the run's page and the suite's page. */
 
 import { formatDurationMs } from '../harness/core/duration.ts'
+import type { History } from '../harness/core/history/history.ts'
 import {
   boundsText,
   LONG_NS,
@@ -10,12 +11,14 @@ import {
   overlapNs,
   requestText,
 } from '../harness/core/outages/outage.ts'
-import { HELD_NS } from '../harness/core/outages/requests.ts'
+import { HELD_NS, outageKindAsked } from '../harness/core/outages/requests.ts'
 import { kindsOf } from '../harness/core/results/expectation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { actingBetween, type FaultView, faultViews, fromItsBeginning } from './fault-view.ts'
 import { counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
+import { isInvocation } from './operation-view.ts'
+import { clipped } from './visible.ts'
 
 const MOST_FAULTS = 3
 
@@ -39,6 +42,30 @@ export function outageFaultsText(record: RunRecord, outage: Outage): string {
   const labels = [...new Set(faultsOfOutage(record, outage).map(({ label }) => label))]
   const more = labels.length > MOST_FAULTS ? [counted(labels.length - MOST_FAULTS, 'other')] : []
   return listed([...labels.slice(0, MOST_FAULTS), ...more])
+}
+
+/** Says which faults acted during an outage. Faults that it has long outlasted hardly explain it, so the sentence says that too. */
+export function outageFaultsSentence(record: RunRecord, outage: Outage): string {
+  const named = clipped(outageFaultsText(record, outage), 300)
+  if (named === '') return 'No fault was in force.'
+  const healedNs = Math.max(...faultsOfOutage(record, outage).map(({ endNs = 0 }) => endNs))
+  if (healedNs <= outage.fromNs) return `No fault was in force: ${named} had ended at ${seconds(healedNs, 1)}.`
+  if (outage.toNs - healedNs < LONG_NS) return `It coincided with ${named}.`
+  return `It lasted for ${seconds(outage.toNs - healedNs, 1)} after the end of ${named}.`
+}
+
+/** Returns the commonest error of the requests that an outage left unserved, with its message. */
+export function outageError({ conditions }: RunRecord, history: History, outage: Outage): string | undefined {
+  const { pair, error, key, keys } = history.columns
+  const counts = new Map<string, number>()
+  for (let index = outage.ops[0] ?? 0; index <= (outage.ops.at(-1) ?? -1); index++) {
+    const found = isInvocation(history, index) ? error.get(pair[index] as number) : undefined
+    if (found === undefined || (outage.key !== undefined && keys[key[index] as number] !== outage.key)) continue
+    if (outageKindAsked(history, index, conditions?.rules) !== outage.of) continue
+    const text = found.message || found.code
+    counts.set(text, (counts.get(text) ?? 0) + 1)
+  }
+  return [...counts].sort((a, b) => b[1] - a[1])[0]?.[0]
 }
 
 /** Says for how much of the outage clients could reach a connected majority. It is undefined if the run did not record that. */

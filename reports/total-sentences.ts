@@ -1,6 +1,9 @@
 /** Puts the totals of a run into words, for the terminal, the pages and JUnit alike. */
+import { figuresOf } from '../harness/core/election.ts'
 import { namesLoss } from '../harness/core/results/lead-anomaly.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Count, PROOFS, Totals } from '../harness/core/results/totals.ts'
+import type { DamageKind } from '../harness/core/verdict.ts'
 import { capitalized, count, counted, listed } from './format.ts'
 
 export const DAMAGES = [
@@ -11,9 +14,27 @@ export const DAMAGES = [
 
 export type Damages = readonly (typeof DAMAGES)[number][]
 
-/** A service answers no reads, so none can be stale. */
-export function damagesOf({ app }: { readonly app?: object }): Damages {
+/** The damage that cannot befall what the built-in checkers count. A register has no copies, and nobody reads a message's newest value. */
+const IMPOSSIBLE: ReadonlyMap<string, DamageKind> = new Map([
+  ['write', 'duplicated'],
+  ['transaction', 'duplicated'],
+  ['record', 'stale'],
+  ['message', 'stale'],
+  ['event', 'stale'],
+  ['input', 'stale'],
+])
+
+/** Returns the kinds of damage that a run could have. An election has none, and neither has a run without operations. */
+export function damagesOf({ app, counts, results }: Pick<RunRecord, 'app' | 'counts' | 'results'>): Damages {
+  if (Object.keys(counts.byFunction).length === 0 || figuresOf(results) !== undefined) return []
   return DAMAGES.filter(({ name }) => app === undefined || name !== 'stale')
+}
+
+/** Returns the kinds of damage that were counted, and those of `possible` that could have been. */
+export function shownDamages(totals: Totals, possible: Damages): Damages {
+  // If nothing was counted, the noun is only the default, and says nothing about the workload.
+  const impossible = (totals.acknowledged ?? totals.lost) && IMPOSSIBLE.get(totals.noun)
+  return DAMAGES.filter((damage) => totals[damage.name] || (possible.includes(damage) && damage.name !== impossible))
 }
 
 export function amountText(amount: Count | undefined): string {
@@ -29,24 +50,28 @@ export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | 
   return totals[damage]?.isAllowed && 'allowed'
 }
 
-/** Returns a text such as '1 650 records acknowledged, 0 lost, 0 duplicated; stale reads not checked'. */
-export function totalsText(totals: Totals, damages: Damages = DAMAGES): string {
-  const { noun, verb, acknowledged } = totals
-  const parts = damages
-    .filter(({ name }) => totals[name])
-    .map(({ name, label, plural }) => {
-      const remark = remarkOn(totals, name)
-      const isOpen = totals[name]?.count === 0 && !totals[name].isExact
-      if (isOpen && name === 'lost' && totals.readBack && !totals.unread) return `${remark} and none of those lost`
-      // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
-      const doubt = name === 'stale' && totals.lost?.count ? 'not counted separately' : 'neither proved nor ruled out'
-      const amount = isOpen ? `${plural} ${doubt}` : `${amountText(totals[name])} ${label}`
-      return `${amount}${remark ? ` (${remark})` : ''}`
-    })
-  if (acknowledged)
-    parts.unshift(`${acknowledged.isExact ? '' : 'at least '}${counted(acknowledged.count, noun)} ${verb}`)
-  const unchecked = listed(damages.filter(({ name }) => !totals[name]).map(({ plural }) => plural))
-  return [parts.join(', '), unchecked && `${unchecked} not checked`].filter(Boolean).join('; ')
+/** Returns a text such as '571 writes acknowledged, at least 117 read stale; losses not ruled out'. What is open comes last. */
+export function totalsText(totals: Totals, possible: Damages = DAMAGES): string {
+  const { noun, verb, acknowledged, lost, readBack, unread } = totals
+  const figures = acknowledged
+    ? [`${acknowledged.isExact ? '' : 'at least '}${counted(acknowledged.count, noun)} ${verb}`]
+    : []
+  const open: { readonly plural: string; readonly doubt: string }[] = []
+  for (const { name, label, plural } of shownDamages(totals, possible)) {
+    const amount = totals[name]
+    const remark = remarkOn(totals, name)
+    const beside = remark ? ` (${remark})` : ''
+    if (amount === undefined) open.push({ plural, doubt: 'not checked' })
+    else if (amount.count > 0 || amount.isExact) figures.push(`${amountText(amount)} ${label}${beside}`)
+    else if (name === 'lost' && readBack && !unread) figures.push(`${remark} and none of those lost`)
+    // A read that missed a lost write may be reported as stale, although the write is counted only as lost.
+    else if (name === 'stale' && lost?.count) open.push({ plural, doubt: 'not counted separately' })
+    else open.push({ plural: plural + beside, doubt: 'not ruled out' })
+  }
+  const doubts = [...Map.groupBy(open, ({ doubt }) => doubt)].map(
+    ([doubt, same]) => `${listed(same.map(({ plural }) => plural))} ${doubt}`,
+  )
+  return [figures.join(', '), ...doubts].filter(Boolean).join('; ')
 }
 
 /** Returns a headline such as '487 of 1 428 acknowledged records were lost', if the totals have several cases of this anomaly. */

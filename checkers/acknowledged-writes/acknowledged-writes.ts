@@ -9,7 +9,7 @@
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import { type CheckResult, concluded } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import { namedDamage } from '../figures.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { lossAcrossKeys } from './across-keys.ts'
@@ -28,7 +28,8 @@ export const acknowledgedWrites: Checker = {
   check(history, run): CheckResult {
     const sweep = sweepOf(history)
     const final = sweep.misses.length > 0 ? conclusiveReadsFrom(history, run) : Infinity
-    const { anomalies: found, figures, lostWrites } = findings(history, sweep, final, run.readsMayBeOld, run.hasOneLog)
+    const judged = findings(history, sweep, final, run.readsMayBeOld, run.hasOneLog)
+    const { anomalies: found, figures, lostWrites, staleReads } = judged
     // If no key shows anything wrong by itself, the revisions of different keys may still prove a loss.
     const across = run.hasOneLog && found.length === 0 ? lossAcrossKeys(history) : []
     const anomalies = [...found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read'), ...across]
@@ -37,7 +38,7 @@ export const acknowledgedWrites: Checker = {
     const common = {
       checker: NAME,
       anomalies,
-      ...lossTimes(history, lostWrites),
+      ...namedDamage(history, { lost: lostWrites, stale: staleReads }),
       // A lost write that is overwritten in time looks like a stale read, or leaves no trace.
       totals: { acknowledged, lost, stale: figures.stale, isLowerBound: lost + figures.stale > 0 },
       stats: { acknowledged, observed, observedAfterwards: due, ...figures, lost },

@@ -20,6 +20,8 @@ export type WriteFindings = {
   readonly losses: () => readonly KnownAnomaly[]
   /** The invocations of the lost writes. */
   readonly lostWrites: readonly number[]
+  /** The invocations of the reads that missed a write which was not lost. */
+  readonly staleReads: readonly number[]
   /**
    * The counts of anomalies. `lost` and `stale` count the acknowledged writes that were missed. `aborted` and `garbage`
    * count the distinct values that were read although nobody wrote them.
@@ -52,10 +54,8 @@ export function findings(
   const pairs = acrossKeys.length > withinKeys.length ? acrossKeys : withinKeys
   const lostWrites = [...gone, ...pairs.map((both) => both[hasSplit ? 1 : 0])]
   const notStale = new Set([...lostWrites, ...suspects])
-  const staleWrites = missedBy(
-    history,
-    misses.filter(({ isChange }) => !isChange),
-  ).filter((write) => !notStale.has(write))
+  const oldReads = misses.filter(({ isChange }) => !isChange)
+  const staleWrites = missedBy(history, oldReads).filter((write) => !notStale.has(write))
   const aborted = unwrittenReads.filter(({ failed }) => failed.length > 0)
   const garbage = unwrittenReads.filter(({ failed }) => failed.length === 0)
   return {
@@ -67,6 +67,7 @@ export function findings(
     ],
     losses: () => lost.map((missed) => missedAnomaly(history, missed, 'lost-write')),
     lostWrites,
+    staleReads: oldReads.flatMap(({ invocation, due }) => (notStale.has(due.invocation) ? [] : invocation)),
     figures: { lost: lostWrites.length, stale: staleWrites.length, aborted: aborted.length, garbage: garbage.length },
   }
 }

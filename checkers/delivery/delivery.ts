@@ -20,7 +20,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { FinalReadOf } from '../../harness/core/own-code.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import { namedDamage } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { DELIVERY_ANOMALIES } from './declared.ts'
@@ -49,7 +49,14 @@ export const delivery: Checker = {
     const lost = all('lost')
     const { acknowledged, notReceived: unread, duplicated } = stats
     const totals = { noun: 'message', acknowledged, lost: lost.length, unread, duplicated }
-    return { checker: NAME, ...conclusion, anomalies, stats, totals, ...lossTimes(history, lost) }
+    return {
+      checker: NAME,
+      ...conclusion,
+      anomalies,
+      stats,
+      totals,
+      ...namedDamage(history, { lost, duplicated: all('duplicated') }),
+    }
   },
 }
 

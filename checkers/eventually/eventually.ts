@@ -12,7 +12,7 @@ import { type EffectFigures, EVENTUALLY, USUAL_EFFECT_RULES } from '../../harnes
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import { namedDamage } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { EVENTUALLY_ANOMALIES } from './declared.ts'
 import { type EffectsHistory, effectsHistory, type Input, namesNodes, placeText } from './effects-history.ts'
@@ -56,7 +56,8 @@ function check(history: History, run: RunFacts): CheckResult {
   const reason =
     reasonOf(effects, stats, doubt ?? whyWaiting(effects, waiting)) ??
     (rules.hasBrokerFacts ? undefined : whyRevived(effects, scans, run.ownFamilies))
-  const lostInputs = [...lostNumbers].flatMap((number) => effects.inputs.get(number)?.invocation ?? [])
+  const invocationsOf = (numbers: ReadonlySet<number>) =>
+    [...numbers].flatMap((number) => effects.inputs.get(number)?.invocation ?? [])
   const { accepted: acknowledged, handledTwice: duplicated } = stats
   return {
     checker: EVENTUALLY,
@@ -64,7 +65,7 @@ function check(history: History, run: RunFacts): CheckResult {
     anomalies,
     stats,
     totals: { noun: 'input', verb: 'accepted', acknowledged, lost: stats.lost, unread: outstanding, duplicated },
-    ...lossTimes(history, lostInputs),
+    ...namedDamage(history, { lost: invocationsOf(lostNumbers), duplicated: invocationsOf(repeatedIn(scans)) }),
   }
 }
 
@@ -112,10 +113,14 @@ function figuresOf(
     refused: outcomes.fail,
     uncertain: outcomes.info,
     ...missing,
-    handledTwice: new Set(scans.flatMap(({ repeated }) => [...repeated])).size,
+    handledTwice: repeatedIn(scans).size,
     ...(watched !== undefined && { watchedMs: watched }),
     ...(delays.length > 0 && { delayMs: { median: at(50), p99: at(99), longest: at(100) } }),
   }
+}
+
+function repeatedIn(scans: readonly Scan[]): ReadonlySet<number> {
+  return new Set(scans.flatMap(({ repeated }) => [...repeated]))
 }
 
 /** Returns each request's delay until all consumers have handled it. A consumer has handled it once a read on any node shows that. */

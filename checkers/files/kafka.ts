@@ -85,7 +85,7 @@ export function totalsIn({ logs, figures, doubt }: JudgedSteps): Totals {
     acknowledged: { count: figures['acknowledged'] ?? 0, isExact: true },
     lost: { count: lost.length, isExact },
     unread: undecided,
-    duplicated: { count: duplicated, isExact },
+    duplicated: { count: duplicated.length, isExact },
   }
 }
 

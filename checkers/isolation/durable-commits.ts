@@ -20,7 +20,7 @@ import type { Statement } from '../../harness/core/isolation.ts'
 import { listed } from '../../harness/core/listed.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import { namedDamage } from '../figures.ts'
 import { at } from '../leadership/finding.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { recheckCommits } from './recheck-commits.ts'
@@ -82,7 +82,7 @@ export const durableCommits: Checker = {
       checker: NAME,
       ...concluded(anomalies, ...doubtsAbout(fates)),
       anomalies,
-      ...lossTimes(history, [...lost]),
+      ...namedDamage(history, { lost: [...lost] }),
       totals: { noun: 'transaction', verb: 'committed', ...counts, isLowerBound },
       stats: { keys: fates.length, keysWithLoss: losses.length, lost: lost.size },
     }

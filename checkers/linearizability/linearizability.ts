@@ -19,6 +19,7 @@ import { nearestName } from '../../harness/core/nearest.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, undecided } from '../../harness/core/verdict.ts'
 import { lossAcrossKeys } from '../acknowledged-writes/across-keys.ts'
+import { damagedOperations } from '../figures.ts'
 import { conclusiveReadsFrom, SEARCH_UNFINISHED } from '../proof-of-loss.ts'
 import { subject } from './anomalies/sentences.ts'
 import { LINEARIZABILITY_ANOMALIES } from './declared.ts'
@@ -55,19 +56,20 @@ export const linearizability: Checker = {
     if (historyModel === undefined) return undecided(NAME, because('unreadable-history', unknownModel(run)))
     let final: number | undefined
     const finalReads = () => (final ??= conclusiveReadsFrom(history, run))
-    let lost = 0
+    const lost: number[] = []
     const searched = search(history, run, historyModel, budget, {
       keep: (all) => worthReporting(all, historyModel, finalReads),
       onLoss(keyHistory) {
         const collection = plainCollection(historyModel, keyHistory)
-        if (collection !== undefined) lost += lostElements(finalReads(), collection).length
+        for (const { call } of collection === undefined ? [] : lostElements(finalReads(), collection)) lost.push(call)
       },
     })
     if (typeof searched === 'string')
       return undecided(NAME, because('unreadable-history', `the model ${historyModel.name} cannot read ${searched}`))
     const result = conclude(history, historyModel, searched, budget, finalReads)
-    const isCounted = lost > 0 && result.anomalies.some(({ name }) => name === 'lost-write')
-    return isCounted ? { ...result, totals: { lost, isLowerBound: true } } : result
+    const isCounted = lost.length > 0 && result.anomalies.some(({ name }) => name === 'lost-write')
+    if (!isCounted) return result
+    return { ...result, totals: { lost: lost.length, isLowerBound: true }, ...damagedOperations({ lost }) }
   },
 }
 

@@ -26,11 +26,15 @@ export function damageOf(table: LogTable, oddities: readonly Oddity[], finalPhas
     if (neverShown.has(send) || taken.has(table.placeOf(send))) lost.push(sends.by.get(send))
     else if (!values.isShown(send) || table.placeOf(send) >= end) undecided++
   }
-  return { lost, undecided, duplicated: new Set(copies.map(([{ id }]) => id)).size }
+  // A record that nobody sent has no send, so the poll that showed it stands for it.
+  const copied = new Map(copies.map(([{ id, by }]) => [id, values.senders(id)[0] ?? by]))
+  return { lost, undecided, duplicated: [...copied.values()] }
 }
 
 export function totalDamage(logs: readonly JudgedLog[]): LogDamage {
-  const sum = (of: 'undecided' | 'duplicated') => logs.reduce((total, { damage }) => total + (damage?.[of] ?? 0), 0)
-  const lost = logs.flatMap(({ damage }) => damage?.lost ?? [])
-  return { lost, undecided: sum('undecided'), duplicated: sum('duplicated') }
+  return {
+    lost: logs.flatMap(({ damage }) => damage?.lost ?? []),
+    undecided: logs.reduce((total, { damage }) => total + (damage?.undecided ?? 0), 0),
+    duplicated: logs.flatMap(({ damage }) => damage?.duplicated ?? []),
+  }
 }

@@ -11,7 +11,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
-import { added, type Figures, lossTimes } from '../figures.ts'
+import { added, type Figures, namedDamage } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { finalPhaseStart } from '../stats.ts'
 import {
@@ -94,11 +94,12 @@ function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names
     .map(({ invocations, ...finding }): KnownAnomaly => ({ ...finding, ops: opsOf(history, invocations) }))
   const count = (name: string) =>
     logs.reduce((sum, { oddities }) => sum + oddities.filter((oddity) => oddity.name === name).length, 0)
-  const { lost, ...damage } = totalDamage(logs)
+  const { lost, undecided: unread, duplicated } = totalDamage(logs)
+  const damage = { undecided: unread, duplicated: duplicated.length }
   const stats = { ...figures, anomalies: Object.fromEntries(names.map((name) => [name, count(name)])), ...damage }
-  const { undecided: unread, duplicated } = damage
-  const totals = { noun: 'record', acknowledged: figures['acknowledged'] ?? 0, lost: lost.length, unread, duplicated }
-  const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
+  const acknowledged = figures['acknowledged'] ?? 0
+  const totals = { noun: 'record', acknowledged, lost: lost.length, unread, duplicated: duplicated.length }
+  const common = { checker: NAME, anomalies, stats, totals, ...namedDamage(history, { lost, duplicated }) }
   return { ...common, ...concluded(anomalies, doubt) }
 }
 

@@ -42,8 +42,12 @@ export const ALL_ODDITY_NAMES = [
 
 export type OddityName = (typeof ALL_ODDITY_NAMES)[number]
 
-/** `lost` has the invocation of each lost record. `undecided` counts the other acknowledged records that the final polls did not reach. */
-export type LogDamage = { readonly lost: readonly number[]; readonly undecided: number; readonly duplicated: number }
+/** The lists have one invocation for each record. `undecided` counts the other acknowledged records that the final polls did not reach. */
+export type LogDamage = {
+  readonly lost: readonly number[]
+  readonly undecided: number
+  readonly duplicated: readonly number[]
+}
 export type JudgedLog = {
   readonly name: string | undefined
   readonly oddities: readonly Oddity[]

@@ -11,7 +11,7 @@ import { CONTROL } from '../../harness/core/producers.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { PRODUCER_CHECKER, type ProducerFigures } from '../../harness/core/results/client-record.ts'
 import { concluded, mergeVerdicts, undecided } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import { namedDamage } from '../figures.ts'
 import { failureText, opsOf } from '../operation-text.ts'
 import { PRODUCER_ANOMALIES } from './declared.ts'
 import { type Copy, type ProducerHistory, type ProducerSend, producerHistories } from './producer-history.ts'
@@ -46,7 +46,7 @@ export const producer: Checker = {
         lost: total('lost'),
         duplicated: total('duplicated'),
       },
-      ...lossTimes(history, lost),
+      ...namedDamage(history, { lost, duplicated: judged.flatMap((each) => each.duplicated) }),
     }
   },
 }
@@ -91,7 +91,8 @@ function judge(history: History, sent: ProducerHistory, run: RunFacts, lastFault
     duplicated: own.duplicated.length,
     reordered: reordered.length,
   }
-  return { key, anomalies, doubt, figures, lost: own.lost.map(({ invocation }) => invocation) }
+  const lost = own.lost.map(({ invocation }) => invocation)
+  return { key, anomalies, doubt, figures, lost, duplicated: own.duplicated.map(({ invocation }) => invocation) }
 }
 
 function isAcknowledged({ outcome }: ProducerSend): boolean {

@@ -13,7 +13,7 @@ import { because } from '../../harness/core/doubts/doubt.ts'
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
-import { added, type Figures, lossTimes } from '../figures.ts'
+import { added, type Figures, namedDamage } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { doubtOf } from '../total-queue/settled.ts'
 import { PUBSUB_ANOMALIES } from './declared.ts'
@@ -66,7 +66,7 @@ function checked(history: History, run: RunFacts): CheckResult {
   const anomalies = judged.flatMap((each) => each.anomalies)
   const lost = new Set(judged.flatMap((each) => each.lost))
   const totals = { noun: 'event', verb: 'confirmed', acknowledged: confirmed, lost: lost.size }
-  const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, [...lost]) }
+  const common = { checker: NAME, anomalies, stats, totals, ...namedDamage(history, { lost: [...lost] }) }
   const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
   if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('no-final-read', doubt)) }
   const isIdle = anomalies.length === 0 && (stats['due'] ?? 0) === 0

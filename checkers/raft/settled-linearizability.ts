@@ -26,8 +26,8 @@ export const settledLinearizability: Checker = {
   check(history, run, budget) {
     if (run.inside === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const settled = settle(history, run.inside.raft, run.inside.logged)
-    // The totals describe what the clients saw, and not the settled history.
-    const { totals: _, ...result } = linearizability.check(settled.history, run, budget)
+    // The totals and the damage describe what the clients saw, and not the settled history.
+    const { totals: _, damaged: _damaged, ...result } = linearizability.check(settled.history, run, budget)
     return {
       ...result,
       checker: NAME,

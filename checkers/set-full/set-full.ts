@@ -9,12 +9,18 @@ import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
 import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
-import { type Anomaly, concluded, undecided } from '../../harness/core/verdict.ts'
-import { lossTimes } from '../figures.ts'
+import {
+  type Anomaly,
+  concluded,
+  type DamagedOperations,
+  type DamageKind,
+  undecided,
+} from '../../harness/core/verdict.ts'
+import { namedDamage } from '../figures.ts'
 import { conclusiveReadsFrom, LOSS_UNDECIDED, ONLY_LOSS_CHECKED } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { SET_ANOMALIES } from './declared.ts'
-import { elementTable } from './element-table.ts'
+import { type ElementTable, elementTable } from './element-table.ts'
 import { type Fate, fatesOf } from './fates.ts'
 import { SetFigures } from './figures.ts'
 import { findings } from './findings.ts'
@@ -33,7 +39,7 @@ export const setFull: Checker = {
     const start = finalPhaseStart(history) ?? Infinity
     const figures = new SetFigures()
     const found: Anomaly[] = []
-    const lost: (readonly number[])[] = []
+    const ofSets: SetDamage[] = []
     let [mayHaveLoss, unreadSets] = [false, 0]
     for (const part of partsOf(history)) {
       const split = setHistories(part)
@@ -49,14 +55,16 @@ export const setFull: Checker = {
         }
         if (set.reads.every(({ invocation }) => invocation < start)) unreadSets++
         found.push(...findings(history, set, table, fates))
-        lost.push(lostAdds(set, fates))
+        ofSets.push(damageOf(set, table, fates))
         figures.add(history, set, table, fates)
       }
     }
     const anomalies = found.filter(({ name }) => !run.readsMayBeOld || name !== 'stale-read')
     const { acknowledged = 0, neverRead: unread = 0, duplicated = 0, stale = 0 } = figures.counts
-    const totals = { acknowledged, lost: lost.flat().length, unread, duplicated, stale }
-    const common = { checker: NAME, anomalies, stats: figures.all(), totals, ...lossTimes(history, lost.flat()) }
+    const all = (damage: DamageKind) => ofSets.flatMap((each) => each[damage])
+    const damaged = { lost: all('lost'), duplicated: all('duplicated'), stale: all('stale') }
+    const totals = { acknowledged, lost: damaged.lost.length, unread, duplicated, stale }
+    const common = { checker: NAME, anomalies, stats: figures.all(), totals, ...namedDamage(history, damaged) }
     if (mayHaveLoss) return { ...common, ...concluded(anomalies, { ...LOSS_UNDECIDED, mayBe: 'lost-element' }) }
     if (anomalies.length > 0) return { ...common, verdict: 'invalid' }
     if (run.readsMayBeOld) return { ...common, ...ONLY_LOSS_CHECKED }
@@ -72,11 +80,19 @@ function staleUnlessGone(fates: readonly Fate[], { reads }: SetHistory, final: n
   return fates.map((fate) => (fate.name === 'lost' && !isGone(fate) ? { ...fate, name: 'stale' } : fate))
 }
 
-function lostAdds(set: SetHistory, fates: readonly Fate[]): readonly number[] {
+type SetDamage = Required<DamagedOperations>
+
+function damageOf({ adds, reads }: SetHistory, table: ElementTable, fates: readonly Fate[]): SetDamage {
   const lost = new Set(fates.flatMap(({ name, element }) => (name === 'lost' ? element : [])))
-  return set.adds.flatMap(({ outcome, element, invocation }) =>
-    outcome === 'ok' && lost.has(element) ? invocation : [],
-  )
+  const duplicated = new Set(table.duplicated.map(({ element }) => element))
+  const copied = adds.filter(({ outcome, element }) => outcome !== 'fail' && duplicated.has(element))
+  // A fate has only the first and the last read that missed its element.
+  const stale = fates.flatMap(({ name, missing }) => (name === 'stale' && missing ? [missing.first, missing.last] : []))
+  return {
+    lost: adds.flatMap(({ outcome, element, invocation }) => (outcome === 'ok' && lost.has(element) ? invocation : [])),
+    duplicated: [...new Map(copied.map(({ element, invocation }) => [element, invocation])).values()],
+    stale: [...new Set(stale)].flatMap((read) => reads[read]?.invocation ?? []),
+  }
 }
 
 /** Returns the reason why the run observed too little to be called valid, or undefined if it observed enough. */

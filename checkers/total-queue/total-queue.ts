@@ -15,7 +15,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { concluded, undecided } from '../../harness/core/verdict.ts'
-import { added, type Figures, lossTimes } from '../figures.ts'
+import { added, type Figures, namedDamage } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
 import { QUEUE_ANOMALIES } from './declared.ts'
 import { applies, type Delivery, judgeQueues, type Publish, type QueueHistory } from './queue-history.ts'
@@ -45,6 +45,7 @@ type Judged = {
   readonly figures: Figures
   /** The invocations of the lost messages, without as many as dequeues of unknown outcome may have taken. */
   readonly lost: readonly number[]
+  readonly duplicated: readonly number[]
 }
 
 export const totalQueue: Checker = {
@@ -62,7 +63,8 @@ export const totalQueue: Checker = {
     const { confirmed = 0, sent = 0, 'not delivered': missing = 0, 'delivered more than once': duplicated = 0 } = stats
     const counts = { acknowledged: confirmed + sent, lost: lost.length, unread: missing - lost.length, duplicated }
     const totals = { noun: 'message', verb: sent > 0 ? 'sent' : 'confirmed', ...counts }
-    const common = { checker: NAME, anomalies, stats, totals, ...lossTimes(history, lost) }
+    const damaged = { lost, duplicated: judged.flatMap((each) => each.duplicated) }
+    const common = { checker: NAME, anomalies, stats, totals, ...namedDamage(history, damaged) }
     const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
     if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('no-final-read', doubt)) }
     const isIdle = anomalies.length === 0 && confirmed + sent === 0
@@ -102,6 +104,7 @@ function judge(history: History, queue: QueueHistory): Judged {
   const proved = doubt === undefined ? [...lost, ...lostSent].slice(queue.unknownDequeues) : []
   return {
     lost: proved.map(({ publish }) => publish.invocation),
+    duplicated: [...deliveries].flatMap(([id, { count }]) => (count > 1 ? (published.get(id)?.invocation ?? []) : [])),
     anomalies: [
       ...(doubt === undefined
         ? [...lossAnomalies(history, queue, lost, LOST), ...lossAnomalies(history, queue, lostSent, LOST_SENT)]

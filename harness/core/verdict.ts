@@ -48,6 +48,9 @@ export type FailedAssertion = {
 
 export type DamageKind = 'lost' | 'duplicated' | 'stale'
 
+/** The indices of the invocations of the writes that were lost or duplicated, and of the reads that were stale. */
+export type DamagedOperations = { readonly [damage in DamageKind]?: readonly number[] }
+
 /** What a checker contributes to the totals with which a report opens. It leaves out what it did not check. */
 export type CheckerTotals = {
   /** The thing that is counted, in the singular. The default is 'write'. */
@@ -121,6 +124,8 @@ export type CheckResult = {
   /** How many of the lost writes were acknowledged at each rounded time. It is absent if the checker counted no loss. */
   readonly lostAtMs?: { readonly [timeMs: string]: number }
   readonly totals?: CheckerTotals | undefined
+  /** The operations that the timeline marks as damaged. It is absent if the checker names none. */
+  readonly damaged?: DamagedOperations
   readonly stats: { readonly [name: string]: Json }
 }
 

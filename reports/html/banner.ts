@@ -10,6 +10,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { clientRows } from '../client-rows.ts'
+import type { NamedDamage } from '../damage.ts'
 import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { syncCaveats } from '../disk-sentences.ts'
@@ -51,6 +52,7 @@ import {
 } from './blocks.ts'
 import { cause, causePicture } from './cause.ts'
 import { confirmationList } from './confirmation.ts'
+import { timingSentences } from './damage.ts'
 import { findingBlocks } from './doubts.ts'
 import { backlogFigure } from './effects.ts'
 import type { BandColour } from './lanes.ts'
@@ -87,12 +89,13 @@ export function banner(
   history: History,
   faults: readonly FaultView[],
   colour: BandColour,
+  damages: readonly NamedDamage[],
   { folder, hasPlanFile, command }: Location,
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
   const finding = leadFinding(record)
   const headline =
-    diagnosis?.headline ?? (finding ? clipped(finding.sentence, LONGEST_SENTENCE) : HEADLINE[record.verdict])
+    diagnosis?.headline ?? (finding ? clipped(finding.sentence, LONGEST_SENTENCE) : plainHeadline(record))
   const settings = chosenSettings(record.scenario, record.declared).map((setting) => [
     ' ',
     tag('setting', clipped(setting, 60)),
@@ -104,15 +107,17 @@ export function banner(
   // With `--nemesis crash-points`, the diagram of the services already marks the cut link.
   const partitions = diagnosis && record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)
   const isAboutRisks = diagnosis === undefined || record.riskTrials !== undefined
+  // Steps and crash points have tables that say what each of them damaged.
+  const timings = (record.app ?? record.crashPoints) === undefined ? timingSentences(damages, faults) : []
   const first = verdictCard(record.verdict, headline, subtitle, [
     totalFigures(totalsOf(record), damagesOf(record)),
-    diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, diagnosis),
+    diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, diagnosis, timings),
     diagnosis === undefined && [
       findingBlocks(record),
       skipped(record),
-      reasons(record),
+      !hasOnlyFaults(record) && reasons(record),
       warnings(record),
-      !record.app && outageSentences(record),
+      !record.app && outageSentences(record, history),
     ],
     safetySummary(record),
     isAboutRisks ? [risks(record, typed), picture] : [picture, risks(record, typed, diagnosis?.next)],
@@ -125,8 +130,9 @@ export function banner(
   ])
   const second = ownLines(
     diagnosis !== undefined && [skipped(record), reasons(record)],
+    hasOnlyFaults(record) && reasons(record),
     [otherPictures, partitions || servicesPicture(record), eventBridge(record), stopped(record)],
-    diagnosis !== undefined && !isOfOutage && !record.app && outageSentences(record),
+    diagnosis !== undefined && !isOfOutage && !record.app && outageSentences(record, history),
     effectRows(record).map(({ label, text }) => note(`${capitalized(label)}: ${text}.`)),
     !record.app && guarantees(record),
     confirmationList(record),
@@ -178,10 +184,21 @@ function planFile(record: RunRecord, command: string): Content {
   return html`<div class="acting">${note(edit)}${isWorthShrinking(record) && note(shrink)}</div>`
 }
 
+/** `ordeal up` records no operations, and neither does a test that only injects faults. Nobody has then asked for a verdict. */
+function hasOnlyFaults({ verdict, scenario, counts }: RunRecord): boolean {
+  return verdict === 'unknown' && scenario.workload === 'own-code' && Object.keys(counts.byFunction).length === 0
+}
+
+function plainHeadline(record: RunRecord): string {
+  return hasOnlyFaults(record) ? 'The faults of this session' : HEADLINE[record.verdict]
+}
+
 function meaning(record: RunRecord): string {
   if (record.verdict === 'invalid') return 'The system broke a guarantee.'
   if (leadFinding(record))
     return 'The verdict is unknown: this run shows no violation of safety, but something stopped working.'
+  if (hasOnlyFaults(record))
+    return `Faults: ${clipped(faultsText(record, MOST_KINDS), 600) || 'none'}. No operations were recorded, so there is no verdict.`
   if (record.verdict === 'unknown' && isPlanInDoubt(record))
     return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'

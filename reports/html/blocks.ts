@@ -3,7 +3,7 @@ import type { Totals } from '../../harness/core/results/totals.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { capitalized } from '../format.ts'
 import { VERDICT_SYMBOL } from '../run-sentences.ts'
-import { amountText, DAMAGES, type Damages, remarkOn } from '../total-sentences.ts'
+import { amountText, DAMAGES, type Damages, remarkOn, shownDamages } from '../total-sentences.ts'
 import { attribute, type Content, html, type Markup, ownLines } from './markup.ts'
 
 /** Builds a section of a page. Links reach it by `id`, and screen readers announce it by its title. */
@@ -72,9 +72,12 @@ export function keyFigure(name: string, value: Content, remark?: string): Markup
   return html`<div>${definition(name, [value, remark !== undefined && html`<small>${remark}</small>`])}</div>`
 }
 
-export function totalFigures(all: Totals, damages: Damages = DAMAGES): Markup {
+export function totalFigures(all: Totals, possible: Damages = DAMAGES): Content {
+  const damages = shownDamages(all, possible)
+  if (damages.length === 0) return undefined
   const damage = damages.map(({ name, label }) => {
-    const tone = all[name] === undefined ? 'soft' : all[name].count > 0 && !all[name].isAllowed ? 'damaged' : 'plain'
+    const { count = 0, isExact, isAllowed } = all[name] ?? {}
+    const tone = count === 0 && !isExact ? 'soft' : count > 0 && !isAllowed ? 'damaged' : 'plain'
     return keyFigure(
       capitalized(label),
       html`<span class="${tone}">${amountText(all[name])}</span>`,

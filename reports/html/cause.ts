@@ -10,7 +10,7 @@ import { totalsOf } from '../../harness/core/results/totals.ts'
 import { type Diagnosis, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { registerOperation } from '../diagnosis/register-values.ts'
 import { findingsOf } from '../findings.ts'
-import { capitalized, seconds, value } from '../format.ts'
+import { capitalized, seconds, value, withQuotedValues } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { countingHeadline } from '../total-sentences.ts'
 import { clipped } from '../visible.ts'
@@ -37,7 +37,7 @@ const FAULT_SHOWN_NS = 5e9
 const MOST_OWN_LANES = 6
 const MOST_OTHERS = 2
 
-export function cause(record: RunRecord, diagnosis: Diagnosis): Markup {
+export function cause(record: RunRecord, diagnosis: Diagnosis, timings: readonly Markup[]): Markup {
   const headline = headlineOf(diagnosis.lead.anomaly.name)
   const others = findingsOf(record)
     .slice(1)
@@ -52,7 +52,10 @@ export function cause(record: RunRecord, diagnosis: Diagnosis): Markup {
     ),
     also.length > 0 && definition('Also', `${clipped(also.join('. '), 300)}.`),
   ]
-  return html`<dl class="cause">${sentences}</dl>`
+  // The remedy stays below what it answers. One kind of damage is enough here, since the timeline has all.
+  const beforeNext = diagnosisRows(diagnosis).filter(({ label }) => label !== 'next').length
+  const when = timings.length > 0 && definition('When', timings[0])
+  return html`<dl class="cause">${sentences.toSpliced(beforeNext, 0, when)}</dl>`
 }
 
 export function causePicture(record: RunRecord, history: History, diagnosis: Diagnosis, colour: BandColour): Content {
@@ -135,13 +138,12 @@ function readable(operation: OperationView, history: History, misfit: number | u
   // revisions.
   const revision = misfit === undefined ? (wrote ?? saw)?.revision : undefined
   const suffix = revision === undefined ? '' : ` (revision ${revision})`
-  const asked = operation.f === 'cas' ? operation.asked.replace(/\[(\S+), (\S+)\]/, '$1 to $2') : operation.asked
   return {
     ...operation,
-    asked,
+    asked: withQuotedValues(operation.asked),
     result:
       wrote === undefined
-        ? `saw ${value(saw?.value ?? null, 30)}${operation.index === misfit ? ' ✗' : suffix}`
+        ? `saw ${withQuotedValues(value(saw?.value ?? null, 30))}${operation.index === misfit ? ' ✗' : suffix}`
         : `ok${suffix}`,
   }
 }

@@ -12,7 +12,10 @@ import { type Content, html } from './markup.ts'
 export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results'>): Content {
   return findingGroups(record, leadFinding(record)).map(({ code, rest, errors, logs, remedy }) => [
     html`<p class="lead"><b>Finding</b> <code>${code}</code>${clipped(rest, LONGEST_ROW)}</p>`,
-    errors.map((error) => quotation("A client's last error", clipped(error, LONGEST_ROW))),
+    errors.map(
+      (error) =>
+        html`<p class="lead"><b>A client’s last error:</b> <code class="error">${clipped(error, LONGEST_ROW)}</code></p>`,
+    ),
     logs.map(serverLog),
     html`<p class="lead"><b>Next:</b> ${remedy}</p>`,
   ])

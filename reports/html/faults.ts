@@ -5,6 +5,7 @@
 
 import type { FaultPhase } from '../../harness/core/faults/fault.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { damageDuring, type NamedDamage } from '../damage.ts'
 import { faultRows } from '../fault-rows.ts'
 import type { FaultState, FaultView } from '../fault-view.ts'
 import { count, duration, seconds } from '../format.ts'
@@ -41,14 +42,16 @@ const COLUMNS: readonly Column<FaultView>[] = [
   { head: 'Detail', cell: ({ summary }) => detail(summary.detail) },
 ]
 
-export function faultTable(record: RunRecord, faults: readonly FaultView[]): Markup {
+export function faultTable(record: RunRecord, faults: readonly FaultView[], damages: readonly NamedDamage[]): Markup {
   const rest = faults.length - MOST_FAULTS
   const plans = plansText(record)
   const drawn =
     record.scenario.nemeses.length === 0 ? 'None were asked for.' : 'None was planned in the time of this run.'
   const asked = plans === undefined ? drawn : `None was injected by the ${plans}.`
   const body = ownLines(
-    faults.length === 0 ? html`<p class="soft">${asked}</p>` : [note(IN_FORCE), kinds(record), eachFault(faults)],
+    faults.length === 0
+      ? html`<p class="soft">${asked}</p>`
+      : [note(IN_FORCE), kinds(record), eachFault(faults, damages)],
     rest > 0 && note(`And ${count(rest)} more in record.json.`),
   )
   return card('faults', 'Faults', body)
@@ -79,8 +82,14 @@ function appliedCell(fault: FaultView): Content {
     : html`${seconds(fault.startNs)}<br>to ${applied}`
 }
 
-function eachFault(faults: readonly FaultView[]): Markup {
-  const body = scrollable('Faults and their phases', table(COLUMNS, faults.slice(0, MOST_FAULTS)), 'flowing')
+function eachFault(faults: readonly FaultView[], damages: readonly NamedDamage[]): Markup {
+  const ofDamage: Column<FaultView> = {
+    head: 'Acknowledged during it',
+    isLabelled: true,
+    cell: (fault) => damageDuring(damages, fault) || '–',
+  }
+  const columns = damages.length === 0 ? COLUMNS : COLUMNS.toSpliced(-1, 0, ofDamage)
+  const body = scrollable('Faults and their phases', table(columns, faults.slice(0, MOST_FAULTS)), 'flowing')
   return details(
     faults.length === 1 ? 'The fault' : `Each of the ${count(faults.length)} faults`,
     body,

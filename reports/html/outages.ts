@@ -5,7 +5,15 @@ import { boundsText, type Outage, requestText } from '../../harness/core/outages
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { faultViews, fromItsBeginning } from '../fault-view.ts'
 import { asSentence, count, seconds } from '../format.ts'
-import { majorityShare, outageFaultsText, outageLine, outageNotes, sharedOutages } from '../outage-sentences.ts'
+import {
+  majorityShare,
+  outageError,
+  outageFaultsSentence,
+  outageFaultsText,
+  outageLine,
+  outageNotes,
+  sharedOutages,
+} from '../outage-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px, ticks } from './axis.ts'
 import { details, note, scrollable } from './blocks.ts'
@@ -21,15 +29,16 @@ const MOST_ROWS = 12
 const RULE =
   'An outage is a time in which clients asked and none succeeded. A client that waits for an answer sends nothing new, so the history gives only bounds.'
 
-export function outageSentences(record: RunRecord): Content {
+export function outageSentences(record: RunRecord, history: History): Content {
   const line = outageLine(record)
   if (line === undefined) return undefined
   const { text, isWarning, outage } = line
-  const named = outage && clipped(outageFaultsText(record, outage), 300)
-  const faults = outage && (named ? ` It coincided with ${named}.` : ' No fault was in force.')
+  const faults = outage && ` ${outageFaultsSentence(record, outage)}`
+  const error = isWarning && outage && outageError(record, history, outage)
+  const answer = error && html` Its commonest error was <strong>“${clipped(error, 200)}”</strong>.`
   const title = isWarning ? 'Warning, a long outage' : outage ? 'Longest outage' : 'Outages'
   const notes = outageNotes(record).map((each) => ` ${asSentence(clipped(each, 300))}`)
-  return html`<p class="outage${isWarning && ' long'}"><b>${title}:</b> ${clipped(text, 400)}.${faults}${notes}</p>`
+  return html`<p class="outage${isWarning && ' long'}"><b>${title}:</b> ${clipped(text, 400)}.${answer}${faults}${notes}</p>`
 }
 
 export function outageFigure(record: RunRecord, history: History, colour: BandColour): Content {

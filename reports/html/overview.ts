@@ -6,6 +6,7 @@
 
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import type { NamedDamage } from '../damage.ts'
 import type { FaultView } from '../fault-view.ts'
 import { count, duration, seconds } from '../format.ts'
 import { caughtAt, type RunLog } from '../log-window.ts'
@@ -16,6 +17,7 @@ import { card } from './blocks.ts'
 import { type Frame, framed, frameOf, phasesOf, valueAxis } from './chart-frame.ts'
 import { chartData } from './charts/chart-data.ts'
 import { axisTime } from './charts/times.ts'
+import { timingSentences } from './damage.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html, joined, lines, type Markup, NEWLINE } from './markup.ts'
 import { boxEntry, legend, lineEntry, path, WITNESS_END_ENTRY } from './svg.ts'
@@ -30,6 +32,7 @@ export function overview(
   history: History,
   faults: readonly FaultView[],
   colour: BandColour,
+  damages: readonly NamedDamage[],
   runLog?: RunLog,
 ): Markup {
   if (history.length === 0)
@@ -37,12 +40,14 @@ export function overview(
   const lastNs = axisTime(history)(history.length - 1)
   const endNs = Math.max(1000, record.durationNs, lastNs, ...faults.map(({ endNs: healedNs = 0 }) => healedNs))
   // Extend the time axis a little, because many anomalies are marked at the final reads, and those markers need room.
-  const data = chartData(record, history, faults, colour, Math.round(endNs * 1.025))
+  const data = chartData(record, history, faults, colour, Math.round(endNs * 1.025), damages)
   // The rates and latencies of ordeal's own operations say nothing about a service.
   const hasCharts = data.hasTimes && record.app === undefined
+  const timings = timingSentences(damages, faults)
   return card('run', 'Timeline', [
     NEWLINE,
-    liveTimeline(data, packTimeline(record, history, runLog), hasCharts),
+    timings.length > 0 && html`<div class="timings small">${timings}</div>`,
+    liveTimeline(data, packTimeline(record, history, runLog, damages), hasCharts),
     html`<div class="still">${hasCharts && charts(record, history, faults, colour, endNs)}${STILL_NOTE}</div>`,
   ])
 }

@@ -9,6 +9,7 @@ import { withCallers } from '../../harness/core/history/callers.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { namedDamages } from '../damage.ts'
 import { faultViews } from '../fault-view.ts'
 import { dateText } from '../format.ts'
 import type { LogWindow, RunLog } from '../log-window.ts'
@@ -59,6 +60,7 @@ export function htmlReport(
 ): string {
   const history = isOwnCode(record.scenario) ? withCallers(recorded) : recorded
   const faults = faultViews(record)
+  const damages = namedDamages(record, history)
   const kinds = [...new Set(record.faults.map(({ type }) => type))]
   const colour = (type: string) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS
   const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${runFacts(record).join(' · ')}`
@@ -67,7 +69,7 @@ export function htmlReport(
       id: 'summary',
       title: 'Summary',
       sections: [
-        banner(record, history, faults, colour, { folder, hasPlanFile, command }),
+        banner(record, history, faults, colour, damages, { folder, hasPlanFile, command }),
         crashPointSection(record),
         findings(record, history, faults, colour, logs),
         logPointSection(record),
@@ -75,13 +77,13 @@ export function htmlReport(
         leadershipSection(record, history, faults, colour),
       ],
     },
-    { id: 'timeline', title: 'Timeline', sections: [overview(record, history, faults, colour, runLog)] },
+    { id: 'timeline', title: 'Timeline', sections: [overview(record, history, faults, colour, damages, runLog)] },
     { id: 'logs', title: 'Logs', sections: [serviceLogs(runLog)] },
     { id: 'nodes', title: 'Nodes', sections: [insideSections(record, history, faults, colour)] },
     {
       id: 'nemesis',
       title: 'Faults',
-      sections: [planSection(record, sources), faultTable(record, faults), diskSection(record)],
+      sections: [planSection(record, sources), faultTable(record, faults, damages), diskSection(record)],
     },
     { id: 'results', title: 'Checks', sections: [results(record), outcomes(record)] },
     {

@@ -5,7 +5,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { registerOperation } from '../diagnosis/register-values.ts'
-import { value } from '../format.ts'
+import { value, withQuotedValues } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { WitnessWindow } from './witness-window.ts'
 
@@ -13,11 +13,11 @@ import type { WitnessWindow } from './witness-window.ts'
 export function plainWords({ results }: RunRecord, history: History): (operation: OperationView) => OperationView {
   if (!results.some(({ stats }) => stats['model'] === 'versioned-register')) return (operation) => operation
   return (operation) => {
-    const asked = operation.asked.replace(/^cas \[(\S+), (\S+)\]$/, 'cas $1 to $2')
+    const asked = withQuotedValues(operation.asked)
     const { wrote, saw } = (operation.outcome === 'ok' && registerOperation(history, operation.index)) || {}
     const version = wrote ?? saw
     if (version?.revision === undefined) return { ...operation, asked }
-    const seen = version.value === null ? 'no value' : value(version.value, 48)
+    const seen = version.value === null ? 'no value' : withQuotedValues(value(version.value, 48))
     const answer = wrote === undefined ? `${operation.f === 'cas' ? 'refused, saw ' : ''}${seen}` : 'ok'
     return { ...operation, asked, result: `${answer} (revision ${version.revision})` }
   }

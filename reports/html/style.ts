@@ -14,7 +14,7 @@ const LIGHT = `
   --ok: #2f7fc1; --fail: #33203a; --info: #d98a13; --witness: #b3202c; --witness-wash: #fbd9d9; --context: #c5ccd6;
   --fault-0: #7b5bb5; --fault-1: #0f8a8a; --fault-2: #b5562e; --fault-3: #5b7a1e; --fault-4: #a8458f;\
  --fault-5: #86691a; --term-0: #b9770e; --term-1: #12917f; --term-2: #5566dd; --term-3: #6b9c13; --term-4: #c04fa6;\
- --band: 0.11; --on-badge: #ffffff;`
+ --lost: #d11a2a; --duplicated: #6d3fd1; --stale: #c4239c; --band: 0.11; --on-badge: #ffffff;`
 
 const DARK = `
   --page: #12161c; --card: #1a2028; --line: #323b47; --grid: #29313b; --text: #e6eaf0; --soft: #a5b0be;
@@ -24,7 +24,7 @@ const DARK = `
   --ok: #5aa3dd; --fail: #f7e8f8; --info: #e2a23b; --witness: #ff8f8f; --witness-wash: #5a2529; --context: #465260;
   --fault-0: #b79cf0; --fault-1: #4fc4c4; --fault-2: #e8956e; --fault-3: #a5c65c; --fault-4: #e08fce;\
  --fault-5: #cfae4e; --term-0: #d39a3a; --term-1: #2fb5a1; --term-2: #8593f5; --term-3: #8bb83a; --term-4: #d878c2;\
- --band: 0.15; --on-badge: #2a1012;`
+ --lost: #ff5c5c; --duplicated: #b18cff; --stale: #f570d0; --band: 0.15; --on-badge: #2a1012;`
 
 const SHEET = `
 :root { color-scheme: light dark; ${LIGHT} }
@@ -169,6 +169,7 @@ caption { text-align: left; color: var(--soft); font-size: 13px; padding-bottom:
 .key-total + .finding { margin-top: 12px; }
 .steps { display: none; list-style: none; margin: 12px 0; padding: 0 0 0 12px; border-left: 2px solid var(--line);\
  font-size: 14px; } .steps li + li { margin-top: 8px; } .steps b { display: block; color: var(--soft); }
+code.error { font-size: inherit; white-space: pre-wrap; }
 .acting { margin-top: 6px; color: var(--soft); }
 .finding ul { padding-left: 20px; margin-top: 6px; }
 .after { margin: 20px 0 8px; }

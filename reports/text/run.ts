@@ -13,6 +13,7 @@ import { totalsOf } from '../../harness/core/results/totals.ts'
 import { clientRows } from '../client-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { blindSpotRows, pointsSummary, worstPointRow } from '../crash-points.ts'
+import { namedDamages, timingText } from '../damage.ts'
 import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf, diagnosisRows } from '../diagnosis/diagnosis.ts'
 import { diskRows } from '../disk-sentences.ts'
@@ -22,7 +23,7 @@ import { errorExample, errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
 import { excusedRows } from '../exit-sentences.ts'
 import { faultRows } from '../fault-rows.ts'
-import { faultTotals, whyNoFaults } from '../fault-view.ts'
+import { faultTotals, faultViews, whyNoFaults } from '../fault-view.ts'
 import { count, counted, seconds, wrapped } from '../format.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
@@ -272,11 +273,19 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
     outcomeOf(record),
     expected === undefined || record.expectationMet === undefined ? word : `${word}, ${met}`,
   )
-  const totals = rows('totals', totalsText(totalsOf(record), damagesOf(record)), paint)
+  const figures = totalsText(totalsOf(record), damagesOf(record))
+  const totals = figures === '' ? [] : rows('totals', figures, paint)
   const happened = diagnosis?.headline ?? leadFinding(record)?.sentence
   if (happened === undefined) return [`${verdict}  ${facts}`, ...totals]
   const below = wrapped(facts, WIDTH - 2).map((part) => `  ${part}`)
   return [`${verdict}  ${paint('bold', line(happened, LONGEST_SENTENCE))}`, ...below, ...totals]
+}
+
+function timingLines(record: RunRecord, history: History, paint: Paint): readonly string[] {
+  return namedDamages(record, history).flatMap((damage) => {
+    const timing = timingText(damage, faultViews(record))
+    return timing === undefined ? [] : rows('when', `Of ${damage.title}, ${timing}`, paint)
+  })
 }
 
 function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, paint: Paint): readonly string[] {
@@ -285,6 +294,7 @@ function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, 
   const more = found > 0 ? `, ${counted(found, 'more anomaly', 'more anomalies')}` : ''
   return [
     ...shortLines(diagnosisRows(diagnosis), HEIGHT, paint),
+    ...timingLines(record, history, paint),
     ...witnessLines(record, history, lead.anomaly).map((text) => line(text, 160)),
     ...rows('broken', brokenText(record, names.join(', ') + more, true), paint),
     ...shortLines(otherAnomalyRows(record, names), HEIGHT, paint),

@@ -8,7 +8,7 @@ import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { actingBetween, begunFaults, faultViews } from '../fault-view.ts'
-import { counted, seconds, wrapped } from '../format.ts'
+import { counted, seconds, withQuotedValues, wrapped } from '../format.ts'
 import { fewest, type LifeLine, type LifeLines, type LifeStep } from '../life-lines/life-line.ts'
 import { lifeLines } from '../life-lines/life-lines.ts'
 import { decimalsFor, type OperationView, operationLabel, operationsOf } from '../operation-view.ts'
@@ -71,9 +71,9 @@ export function witnessLabel({ results }: RunRecord, operation: OperationView): 
   const hasRevisions = results.some(
     ({ checker, verdict }) => checker === 'acknowledged-writes' && verdict !== 'not-applicable',
   )
-  const [, revision, value] = /^\[(\d+), (.*)\]$/.exec(operation.result) ?? []
+  const [, revision, value = ''] = /^\[(\d+), (.*)\]$/.exec(operation.result) ?? []
   if (!hasRevisions || revision === undefined) return operationLabel(operation)
-  return `${operation.asked} → ${operation.f === 'write' ? 'ok' : value} (revision ${revision})`
+  return `${withQuotedValues(operation.asked)} → ${operation.f === 'write' ? 'ok' : withQuotedValues(value)} (revision ${revision})`
 }
 
 function operationRows(record: RunRecord, operations: readonly OperationView[]): readonly string[] {

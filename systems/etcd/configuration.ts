@@ -93,7 +93,9 @@ export const configuration: Configurable = {
   ofServers: [...OF_SERVERS.map(({ setting }) => setting), 'peers'],
   safety: ({ files, project }) => {
     const fsync = files.server ? byDefault(`server.${NO_FSYNC}`, 'false', 'etcd') : inProject(project, NO_FSYNC)
-    const reads = files.client ? byDefault('client.consistency', 'l', 'etcdctl') : assumed('client.consistency', 'l')
+    const reads = files.client
+      ? byDefault('client.consistency', 'l', 'etcdctl')
+      : assumed('client.consistency', 'l', 'l means linearizable reads')
     return [
       { keys: [`server.${NO_FSYNC}`], mention: mention('server', 'no.fsync'), omitted: fsync },
       { keys: ['client.consistency'], mention: mention('client', 'consistency serializable'), omitted: reads },

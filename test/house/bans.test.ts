@@ -43,6 +43,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
+      'reports/html/browser/address.ts',
       'reports/html/browser/player.ts',
       'harness/fixture/recorders/attempt.ts',
       'harness/cli/job-main.ts',

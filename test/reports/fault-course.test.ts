@@ -128,6 +128,7 @@ describe('the description of a fault', () => {
     ['partition', ['n1', 'n3'], {}, 'partition (n1, n3)', 'A partition separated n1 and n3 from the rest'],
     ['own', ['n1'], way('outbound'), 'own one (n1)', "The fault 'own' hit n1"],
     ['own', ['n1', 'n2'], { target: 'leader', chosen: ['n2'] }, 'own (n1, n2)', "The fault 'own' hit n1 and n2"],
+    ['own', ['n1', 'n3'], { target: 'all' }, 'own (n1, n3)', "The fault 'own' hit n1 and n3"],
     ['kill', ['n1'], { flapNs: SECOND / 10 }, 'kill (n1), flapping', 'n1 was killed, on and off,'],
   ])('%s on %j with %j is true', (type, nodes, more, label, sentence) => {
     expect(describeFault(type, nodes, more)).toEqual([label, `${sentence} from 1.000 s to 2.000 s.`])

@@ -6,7 +6,9 @@ import { faultRows } from '../../reports/fault-rows.ts'
 import { faultViews } from '../../reports/fault-view.ts'
 import { lanesOf } from '../../reports/html/browser/operations.ts'
 import { leaderLanes } from '../../reports/html/charts/leader-spans.ts'
+import { outageSentences } from '../../reports/html/outages.ts'
 import { outageRows } from '../../reports/outage-sentences.ts'
+import { killOf } from '../support/losing-run.ts'
 import { conditionsOf, NODES, steady, timedHistory } from '../support/timed-requests.ts'
 
 const scenario = { concurrency: 1, nodes: 3, nemeses: [] }
@@ -50,6 +52,18 @@ describe('the result’s line on outages', () => {
   ])('%s', (_, requests, conditions, expected) => {
     const rows = outageRows(judge(scenario, timedHistory(requests), [], { conditions }))
     expect(rows.map(({ text }) => text).join('|')).toBe(expected)
+  })
+
+  it.each([
+    [killOf('n3', 900, 7000), 'It coincided with kill one (n3).'],
+    [killOf('n3', 500, 1500), 'It lasted for 5.6 s after the end of kill one (n3).'],
+    [killOf('n3', 500, 990), 'No fault was in force: kill one (n3) had ended at 1.0 s.'],
+  ])('quotes the commonest error on the page, and blames no fault that had ended (%#)', (fault, sentence) => {
+    const full = { error: { code: 'RESOURCE_EXHAUSTED', message: 'database space exceeded' } }
+    const lastTry = [7050, 10, 'fail', { error: { code: 'UNAVAILABLE', message: 'no leader' } }]
+    const history = timedHistory([...down(full), lastTry])
+    const record = { ...judge(scenario, history, [], { conditions: conditionsOf() }), faults: [fault] }
+    expect(outageSentences(record, history).text).toContain(`“database space exceeded”</strong>. ${sentence}`)
   })
 
   it('says for how long a limit was suspended, and does not deny a majority that is in doubt', () => {

@@ -47,22 +47,22 @@ describe('the totals', () => {
     [
       'a log that stays shorter',
       '0 send 4 @1;final;1 seek 0-2 1 4',
-      '4 records acknowledged, at least 1 lost (1 more not read at the end), duplicates neither proved nor ruled out',
+      '4 records acknowledged, at least 1 lost (1 more not read at the end); duplicates not ruled out',
     ],
     [
       'unfinished final polls',
       'final;1 seek 0-1 1',
-      '3 records acknowledged, losses neither proved nor ruled out (2 not read at the end), duplicates neither proved nor ruled out',
+      '3 records acknowledged; losses (2 not read at the end) and duplicates not ruled out',
     ],
   ])('count %s', (_, rest, text) => {
-    expect(textOf(logRun(rest))).toBe(`${text}; stale reads not checked`)
+    expect(textOf(logRun(rest))).toBe(text)
   })
 
   it.each([
     ['F', '|-r3@7-|', '0 lost, 0 read stale'],
-    ['F', '|-r1@5-|', 'at least 2 lost, stale reads not counted separately'],
+    ['F', '|-r1@5-|', 'at least 2 lost; stale reads not counted separately'],
     ['F', '|-r2@6-| |-r1@5-|', 'at least 1 lost, at least 1 read stale'],
-    ['B', '|-r1@5-| |-r3@7-|', 'losses neither proved nor ruled out, at least 2 read stale'],
+    ['B', '|-r1@5-| |-r3@7-|', 'acknowledged, at least 2 read stale; losses not ruled out'],
     ['B', '|-w4@6-| |-w5@7-|', 'at least 2 lost'],
     ['B', '|-w4@6-| |-w5@8-| |-r5@8-|', 'at least 1 lost'],
     ['B', '|-w4@6-| |-r3@7-|', 'at least 1 lost'],
@@ -92,12 +92,12 @@ describe('the totals', () => {
     const other = { checker: 'linearizability', anomalies: [{ name: 'nonlinearizable' }], stats: {} }
     const results = [...record.results, other]
     expect(textOf({ record: { ...record, verdict: 'invalid', results } })).toContain(
-      'losses neither proved nor ruled out',
+      'losses and stale reads not ruled out',
     )
   })
 
   it.each([
-    [{ 300: 1, 500: 1 }, ', 2 lost, '],
+    [{ 300: 1, 500: 1 }, ', 2 lost; '],
     [undefined, 'at least 1 lost (1 more not read at the end)'],
   ])('count unread records as lost as far as the brokers’ files prove it', (lostAtMs, text) => {
     const { record } = logRun('final;1 seek 0-1 1')
@@ -134,6 +134,18 @@ describe('the totals', () => {
     expect(textOf({ record: unchecked })).toBe('losses, duplicates and stale reads not checked')
     expect(addedTotals([record, record].map(totalsOf)).lost).toEqual({ count: 4, isExact: true })
     expect(addedTotals([record, unchecked].map(totalsOf)).lost).toEqual({ count: 2, isExact: false })
+  })
+
+  it.each([
+    ['write', '0 lost; stale reads not checked', 'Duplicated'],
+    ['event', '0 lost; duplicates not checked', 'Read stale'],
+    ['order', '0 lost; duplicates and stale reads not checked', 'no tile'],
+  ])('of a %s name what could have been checked and was not, but nothing else', (noun, text, absent) => {
+    const { record, history } = logRun(INTACT)
+    const own = { ...record, results: [{ ...record.results[0], totals: { noun, acknowledged: 3, lost: 0 } }] }
+    expect(textOf({ record: own })).toBe(`3 ${noun}s acknowledged, ${text}`)
+    expect(htmlReport(own, history)).toContain('<span class="soft">not checked')
+    expect(htmlReport(own, history)).not.toContain(`<dt>${absent}`)
   })
 
   it.each([INTACT, TRUNCATED])('are in the JUnit file of %s', (rest) => {

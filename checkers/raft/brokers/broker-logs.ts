@@ -12,7 +12,7 @@ import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidenc
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
 import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
-import { lossTimes } from '../../figures.ts'
+import { namedDamage } from '../../figures.ts'
 import { logChecker } from '../../log/log.ts'
 import { logHistories } from '../../log/log-history.ts'
 import { hasSteps } from '../../log/steps.ts'
@@ -58,7 +58,7 @@ export const brokerLogs: Checker = {
     const anomalies = limited([...judged.flatMap((each) => each.anomalies), ...receivedButGone(settled, run, budget)])
     const sends = writers.filter(({ write }) => logs.has(write.key)).length
     const result = { checker: NAME, anomalies, stats: { logs: logs.size, sends, ...countFates(settled.fates) } }
-    if (anomalies.length > 0) return { ...result, verdict: 'invalid', ...lossTimes(history, lost) }
+    if (anomalies.length > 0) return { ...result, verdict: 'invalid', ...namedDamage(history, { lost }) }
     const [gap] = [...sendsTo].flatMap(([key, each]) => {
       const log = logs.get(key)
       if (log === undefined && each.every(({ outcome }) => outcome !== 'ok')) return []

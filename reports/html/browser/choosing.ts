@@ -18,11 +18,12 @@ export function onChoices(page: Page, charts: Charts, parts: BrowserParts): void
   const part = (name: string) => page.getElementById(`timeline-${name}`) as Part
   const { all, witnesses } = charts.operations
   const violated = new Set(witnesses.flatMap(({ key }) => key ?? []))
+  const damages = new Set(all.flatMap((operation) => operation.damages))
   const values = {
     key: new Set<string>(),
     process: new Set<string>(),
     node: new Set<string>(),
-    outcome: new Set<string>(),
+    outcome: new Set(damages),
   }
   for (const { keys, process, node, outcome } of all) {
     for (const key of keys) values.key.add(key)
@@ -31,7 +32,7 @@ export function onChoices(page: Page, charts: Charts, parts: BrowserParts): void
     values.outcome.add(outcome)
   }
   for (const [name, own] of Object.entries(values)) {
-    fillFilter(page, part(name), own, name === 'key' ? violated : new Set())
+    fillFilter(page, part(name), own, name === 'key' ? violated : name === 'outcome' ? damages : new Set())
     part(`${name}-label`).hidden = own.size === 0
   }
   for (const name of [...Object.keys(values), 'text']) part(name).addEventListener('input', charts.refilter)

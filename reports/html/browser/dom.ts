@@ -95,8 +95,11 @@ export type Page = {
 
 export type Browser = {
   readonly location: { readonly hash: string }
+  readonly history: { replaceState(state: null, title: string, address: string): void }
   readonly devicePixelRatio: number
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } }
+  readonly setTimeout: (act: () => void, ms: number) => number
+  clearTimeout(timer: number | undefined): void
   scrollTo(x: number, y: number): void
   requestAnimationFrame(draw: () => void): number
   getComputedStyle(part: Part): { getPropertyValue(name: string): string }

@@ -33,11 +33,13 @@ export function drawFaults({ context, run, layout, tools, x, colour }: Pen, { to
   }
   context.globalAlpha = 1
   const free = new Map<number, number>()
-  for (const { kind, row, sure, label, from, to } of bars) {
+  for (const { kind, row, sure, label, damage, from, to } of bars) {
     if (from < (free.get(row) ?? 0) || to - from < 20) continue
     // If the row is already labelled with the kind of fault, a short bar shows only the nodes.
     const short = run.faultRows[row] === '' ? run.kinds[kind]?.name : /\((.*)\)$/.exec(label)?.[1]
-    const text = [label, short ?? label].find((each) => context.measureText(each).width + 10 < to - from)
+    const names = [label, short ?? label]
+    const texts = damage === undefined ? names : [...names.map((name) => `${name}: ${damage}`), damage, ...names]
+    const text = texts.find((each) => context.measureText(each).width + 10 < to - from)
     if (text === undefined) continue
     free.set(row, to)
     context.fillStyle = colour(sure ? '--card' : '--text')

@@ -38,8 +38,8 @@ export function startInspector(page: Page, charts: Charts, parts: BrowserParts):
       const operation = near[i]
       button.hidden = operation === undefined
       if (operation === undefined) continue
-      const text = `${operation.keys.length === 1 ? `${operation.keys[0]}: ` : ''}${operation.asked} → ${operation.result}`
-      const kind = witness?.operations.includes(operation) ? 'wrong' : ''
+      const text = `${operation.keys.length === 1 ? `${operation.keys[0]}: ` : ''}${operation.asked} → ${operation.result}${parts.damageSuffix(operation)}`
+      const kind = witness?.operations.includes(operation) || operation.damages.length > 0 ? 'wrong' : ''
       button.setAttribute('aria-current', String(operation === chosen))
       // For a standalone history file, the label shows the line number of the operation's invocation instead of a time.
       const when = time(run.events === undefined ? operation.atNs : operation.startNs)
@@ -67,6 +67,8 @@ export function describe(
     ['mono', `${asked} → ${result}`],
     ['soft', `${who}Invoked at ${time(startNs)}${isOpen ? '' : `, completed at ${time(endNs)}`}.`],
   ]
+  for (const damage of operation.damages)
+    paragraphs.push(['wrong', `The checker counts it as ${damage === 'stale' ? 'a stale read' : damage}.`])
   const [before, state] = [order?.operations[place - 1], order?.states[place]]
   if (order?.failed === operation) {
     const longest = order.lastState ? ` The longest that the checker found ends in the state ${order.lastState}.` : ''

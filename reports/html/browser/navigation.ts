@@ -15,7 +15,7 @@ export function startNavigation(page: Page, browser: Browser, onShown: () => voi
     onShown()
   }
   const follow = () => {
-    const target = page.getElementById(browser.location.hash.slice(1))
+    const target = page.getElementById(browser.location.hash.slice(1).replace(/\?.*/, ''))
     const view = target?.closest('.view') ?? views[0]
     show(view)
     if (target === view) browser.scrollTo(0, 0)

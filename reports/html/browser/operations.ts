@@ -12,6 +12,8 @@ export type PageOp = {
   readonly node: string
   readonly keys: readonly string[]
   readonly outcome: string
+  /** What a checker says became of the operation, such as 'lost'. */
+  readonly damages: string[]
   readonly asked: string
   readonly result: string
   /** The operation's linearization point if it has one, and otherwise the time of its invocation. */
@@ -72,6 +74,7 @@ export async function unpackOperations(packed: ArrayBuffer, endNs: number): Prom
       node: rows.node[i] as string,
       keys: rows.keys[i] as readonly string[],
       outcome: rows.outcome[i] as string,
+      damages: [],
       asked: rows.asked[i] as string,
       result: rows.result[i] as string,
       atNs: startNs,
@@ -80,6 +83,7 @@ export async function unpackOperations(packed: ArrayBuffer, endNs: number): Prom
       lane: -1,
     }
   })
+  for (const [damage, own] of Object.entries(rows.damaged ?? {})) for (const row of own) all[row]?.damages.push(damage)
   for (const { steps, states, failed } of rows.orders) {
     let row = 0
     const operations = steps.flatMap((step) => {
@@ -123,7 +127,7 @@ export function shownBy(all: readonly PageOp[], { key, process, node, outcome, t
       (key === '' || operation.keys.includes(key)) &&
       (process === '' || String(operation.process) === process) &&
       (node === '' || operation.node === node) &&
-      (outcome === '' || operation.outcome === outcome) &&
+      (outcome === '' || operation.outcome === outcome || operation.damages.includes(outcome)) &&
       (words === '' || `${operation.asked} ${operation.result}`.toLowerCase().includes(words))
     )
   })

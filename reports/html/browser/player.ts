@@ -1,11 +1,7 @@
 /** Adds Play, Back and Next to the steps of an attempt. The page gets the source text of this function, so it may use nothing else. */
 import type { Browser, Page, Part } from './dom.ts'
 
-export type PlayerBrowser = Pick<Browser, 'location' | 'addEventListener'> & {
-  readonly history: { replaceState(state: null, title: string, address: string): void }
-  setTimeout(act: () => void, ms: number): number
-  clearTimeout(timer: number | undefined): void
-}
+export type PlayerBrowser = Pick<Browser, 'location' | 'history' | 'addEventListener' | 'setTimeout' | 'clearTimeout'>
 
 export function startPlayer(page: Page, browser: PlayerBrowser, player: Part): void {
   const all = (selector: string) => [...page.querySelectorAll(`#${player.id} ${selector}`)]

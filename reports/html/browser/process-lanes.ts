@@ -88,24 +88,31 @@ export function outcomeColour({ colour }: Pen, outcome: string): string {
   return colour(outcome === 'unknown' ? '--info' : `--${outcome}`)
 }
 
+export function damageSuffix({ damages }: PageOp): string {
+  return damages.map((damage) => ` ✗ ${damage}`).join('')
+}
+
 /** Draws operations that are too many to tell apart. Those that touch become one rectangle, which is much quicker. */
 export function drawCrowd(pen: Pen, lane: readonly PageOp[], { top, height }: Row): void {
   const { context, view, layout } = pen
   const perNs = (layout.right - layout.left) / (view.toNs - view.fromNs)
   const zero = layout.left - view.fromNs * perNs
-  /** For each outcome, the left and the right edge of each of its rectangles. */
-  const edges = { ok: [0, 0], fail: [0, 0], unknown: [0, 0] }
-  for (const { outcome, startNs, endNs } of lane) {
-    const own = outcome === 'ok' ? edges.ok : outcome === 'fail' ? edges.fail : edges.unknown
+  /** For each outcome, the left and the right edge of each of its rectangles. The damage comes last, so that nothing covers it. */
+  const edges = new Map(['ok', 'fail', 'unknown', 'duplicated', 'stale', 'lost'].map((outcome) => [outcome, [0, 0]]))
+  for (const { outcome, damages, startNs, endNs } of lane) {
+    const own = edges.get(damages[0] ?? outcome) as number[]
     const left = Math.max(0, Math.floor(zero + startNs * perNs))
-    const right = Math.max(left + 1, Math.round(Math.min(layout.width, zero + endNs * perNs)))
+    const right = Math.max(
+      left + (damages.length > 0 ? 2 : 1),
+      Math.round(Math.min(layout.width, zero + endNs * perNs)),
+    )
     const last = own[own.length - 1] as number
     if (left > last) own.push(left, right)
     else if (right > last) own[own.length - 1] = right
   }
-  for (const [outcome, own] of Object.entries(edges)) {
+  for (const [outcome, own] of edges) {
     context.fillStyle = outcomeColour(pen, outcome)
-    context.globalAlpha = outcome === 'ok' ? 0.55 : 0.8
+    context.globalAlpha = outcome === 'ok' ? 0.55 : outcome === 'fail' || outcome === 'unknown' ? 0.8 : 1
     for (let i = 0; i < own.length; i += 2)
       context.fillRect(own[i] as number, top, (own[i + 1] as number) - (own[i] as number), height)
   }
@@ -115,11 +122,12 @@ export function drawCrowd(pen: Pen, lane: readonly PageOp[], { top, height }: Ro
 export function drawBar(pen: Pen, operation: PageOp, { top, height }: Row, isMarked: boolean): void {
   const { context, colour } = pen
   const [left, width] = extentOf(pen, operation)
-  const tone = isMarked ? colour('--witness') : outcomeColour(pen, operation.outcome)
+  const [damage] = operation.damages
+  const tone = isMarked && !damage ? colour('--witness') : outcomeColour(pen, damage ?? operation.outcome)
   context.fillStyle = colour('--card')
   context.fillRect(left, top, width, height)
   context.fillStyle = tone
-  context.globalAlpha = width < 6 ? (isMarked ? 1 : 0.7) : 0.2
+  context.globalAlpha = width < 6 ? (isMarked || damage ? 1 : 0.7) : damage ? 0.35 : 0.2
   context.fillRect(left, top, width, height)
   context.globalAlpha = 1
   if (width < 6) return
@@ -149,8 +157,9 @@ export function drawLabels(
     const right = Math.min(layout.right, x(operation.endNs))
     const behind = Math.max(left, right + 5) + (marked.has(operation) ? 2 : 0)
     if (limit - left < 30) continue
-    const whole = `${operation.asked} → ${operation.result}`
-    const short = [whole.replace(/ \([^(]*\)$/, ''), operation.asked]
+    const answered = `${operation.asked} → ${operation.result}`
+    const whole = answered + damageSuffix(operation)
+    const short = [answered.replace(/ \([^(]*\)$/, ''), operation.asked].map((text) => text + damageSuffix(operation))
     const name = operation.asked.replace(/ .*/, '')
     const fitting = (texts: readonly string[], room: number) =>
       texts.find((text) => text.length * 3 < room && context.measureText(text).width <= room)

@@ -6,6 +6,7 @@
 import { count, duration, threeDigits } from '../../format.ts'
 import { niceAtLeast, scaleTop, ticks } from '../axis.ts'
 import { constantMarkup } from '../markup.ts'
+import * as address from './address.ts'
 import * as choosing from './choosing.ts'
 import * as decode from './decode.ts'
 import * as draw from './draw.ts'
@@ -24,7 +25,7 @@ import * as start from './start.ts'
 
 const FUNCTIONS = [
   { count, duration, threeDigits, niceAtLeast, scaleTop, ticks },
-  ...[choosing, decode, draw, frame, inspector, latency, layout, moves],
+  ...[address, choosing, decode, draw, frame, inspector, latency, layout, moves],
   ...[navigation, operations, panels, pointing, processLanes, reading, start],
 ].flatMap((file) => Object.entries<(...parts: never[]) => unknown>(file))
 

@@ -11,6 +11,7 @@ import type { Zoom } from './moves.ts'
 import type { Operations, PageOp, Shown, Witness } from './operations.ts'
 
 export type BrowserParts = DrawParts &
+  typeof import('./address.ts') &
   typeof import('./choosing.ts') &
   typeof import('./decode.ts') &
   typeof import('./draw.ts') &
@@ -71,8 +72,13 @@ export function start(page: Page, browser: Browser, parts: BrowserParts): void {
     })
   }
   parts.startNavigation(page, browser, () => {
-    if (page.getElementById('lanes')?.closest('[hidden]') === null)
-      void timeline().then((charts) => charts.show(charts.view, charts.atNs))
+    const { hash } = browser.location
+    if (page.getElementById('lanes')?.closest('[hidden]') !== null) return
+    void timeline().then((charts) =>
+      hash.startsWith('#timeline?')
+        ? parts.showAddress(page, charts, hash, parts)
+        : charts.show(charts.view, charts.atNs),
+    )
   })
   browser.requestAnimationFrame(() =>
     browser.requestAnimationFrame(() => page.documentElement.classList.add('painted')),
@@ -85,7 +91,7 @@ export async function startTimeline(page: Page, browser: Browser, parts: Browser
   const operations = await parts.unpackOperations(packed, data.endNs)
   const run = { ...parts.decodeRun(data), events: operations.events }
   const [witness] = operations.witnesses
-  const atNs = witness?.operations.at(-1)?.atNs ?? 0
+  const atNs = parts.firstMoment(operations)
   let isWaiting = false
   const redraw = () => {
     if (isWaiting) return
@@ -93,6 +99,7 @@ export async function startTimeline(page: Page, browser: Browser, parts: Browser
     browser.requestAnimationFrame(() => {
       isWaiting = false
       draw()
+      keepAddress()
     })
   }
   const charts: Charts = {
@@ -116,6 +123,7 @@ export async function startTimeline(page: Page, browser: Browser, parts: Browser
     },
   }
   const draw = painter(page, browser, charts, parts)
+  const keepAddress = parts.addressKeeper(page, browser, charts, parts)
   parts.onChoices(page, charts, parts)
   parts.onGestures(page, charts, parts)
   browser.addEventListener('resize', redraw)

@@ -7,6 +7,7 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { assertionPlace } from '../../../harness/core/results/assertion.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { instancesOf } from '../../../harness/core/service.ts'
+import { damageDuring, type NamedDamage } from '../../damage.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { caughtAt } from '../../log-window.ts'
 import { nodesCalled } from '../../nodes-called.ts'
@@ -44,6 +45,8 @@ export type ChartData = {
     readonly kind: number
     readonly row: number
     readonly label: string
+    /** The damage among the operations that were acknowledged during the fault, such as '12 lost'. */
+    readonly damage?: string
     /** True if a measurement confirmed that the fault was in force. */
     readonly sure: boolean
     readonly fromNs: number
@@ -71,14 +74,15 @@ export function chartData(
   faults: readonly FaultView[],
   colour: BandColour,
   endNs: number,
+  damages: readonly NamedDamage[] = [],
 ): ChartData {
   const names = kindsOf(faults)
-  const lanes = faultLanes(names, bandsOf(faults, names), colour)
+  const lanes = faultLanes(names, bandsOf(faults, names, damages), colour)
   // Each instance of a service gets a row that repeats the faults which hit it.
   const instances = instancesOf(record.scenario)
   const ofInstances = instances.flatMap((name, i) => {
     const own = faults.filter(({ summary }) => summary.nodes.includes(name))
-    return bandsOf(own, names).map((band) => ({ ...band, row: lanes.faultRows.length + i }))
+    return bandsOf(own, names, []).map((band) => ({ ...band, row: lanes.faultRows.length + i }))
   })
   const led = { ...record, leaders: withTurns(record.leaders, history) }
   return {
@@ -119,15 +123,20 @@ export function faultLanes(
   }
 }
 
-function bandsOf(faults: readonly FaultView[], names: readonly string[]): ChartData['bands'] {
+function bandsOf(
+  faults: readonly FaultView[],
+  names: readonly string[],
+  damages: readonly NamedDamage[],
+): ChartData['bands'] {
   return faults
-    .flatMap(({ summary, state, label, startNs, endNs: toNs }) => {
+    .flatMap((fault) => {
+      const { summary, state, label, startNs, endNs: toNs } = fault
       const kind = names.indexOf(summary.type)
       if (startNs === undefined || toNs === undefined || kind === -1) return []
       const doubt = state === 'in force' ? '' : `, ${state}`
-      return [
-        { kind, row: kind, label: shortened(label, 80) + doubt, sure: state === 'in force', fromNs: startNs, toNs },
-      ]
+      const damage = damageDuring(damages, fault)
+      const words = { label: shortened(label, 80) + doubt, ...(damage !== '' && { damage }) }
+      return [{ kind, row: kind, ...words, sure: state === 'in force', fromNs: startNs, toNs }]
     })
     .slice(0, MOST_BANDS)
 }

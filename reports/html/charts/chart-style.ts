@@ -20,6 +20,8 @@ export const CHART_STYLE = constantMarkup(`
 .charts-cursor, .charts-range { position: absolute; top: 0; left: 0; pointer-events: none; }
 .charts-cursor { width: 1px; background: var(--text); opacity: 0.6; }
 .charts-range { background: var(--link); opacity: 0.18; }
+.timings { margin-bottom: 14px; }
+svg .is-lost { fill: var(--lost); } svg .is-duplicated { fill: var(--duplicated); } svg .is-stale { fill: var(--stale); }
 svg .point { fill: var(--text); }
 .inspector { position: sticky; top: 60px; align-self: start; }
 .inspector { grid-column: 2; grid-row: 1 / 3; padding-left: 20px; border-left: 1px solid var(--line); font-size: 13px;\

@@ -28,7 +28,8 @@ const HELP = html`<ul id="timeline-help" class="small soft">\
 <li><b>Mouse:</b> click an operation. Drag to zoom, and drag with Shift to pan. After a click, the wheel zooms.</li>\
 <li><b>Touch:</b> tap an operation. Pinch to zoom, and drag sideways to pan.</li>\
 <li><b>Keys:</b> <kbd>←</kbd> <kbd>→</kbd> move the cursor, <kbd>+</kbd> <kbd>−</kbd> zoom, <kbd>0</kbd> shows all, \
-<kbd>n</kbd> <kbd>p</kbd> choose the next or previous operation, and <kbd>k</kbd> shows only its key.</li></ul>`
+<kbd>n</kbd> <kbd>p</kbd> choose the next or previous operation, and <kbd>k</kbd> shows only its key.</li>\
+<li><b>To share this view,</b> send the page with the part of its address from the # on.</li></ul>`
 
 const NO_TIMES = 'This history has no times, so the axis counts its events.'
 const BY_LINES = 'The axis shows the order of events, and not time. Each event is named by its line in the file.'
@@ -51,9 +52,7 @@ export function liveTimeline(data: ChartData, timeline: PackedTimeline, hasChart
       ? 'Every operation by process, below the faults and the leaders'
       : 'The operations in the order of their events'
   const nearest = timeline.anomalies.length === 0 ? 'the first' : 'those nearest to the first witness, its key first'
-  const kept = timeline.hasWindows
-    ? `${nearest}; apart from witnesses, only the first message of a window is drawn`
-    : nearest
+  const kept = timeline.hasWindows ? `${nearest}; of most windows, only the first message is drawn` : nearest
   const parts = lines(
     html`<div class="filters small" id="keys">${filters(timeline)}<span class="zoom">${buttons}</span></div>`,
     html`<p class="small" id="timeline-sentence"></p><div class="explorer">`,
@@ -123,13 +122,14 @@ function inspector({ lines: source }: PackedTimeline): Markup {
   return html`<div class="inspector">${parts}</div>`
 }
 
-function lanesKey({ leaders, witnesses }: ChartData, { hasOrder }: PackedTimeline): Markup {
+function lanesKey({ leaders, witnesses }: ChartData, { hasOrder, damages = [] }: PackedTimeline): Markup {
   const point = html`<path class="line middle" d="M0 6H22"/><circle class="point" cx="11" cy="6" r="3"/>`
   const isAsked = leaders.some(({ spans }) => spans.some(({ term }) => term === undefined))
   return legend([
     boxEntry('ok', 'ok'),
     boxEntry('fail', 'fail'),
     boxEntry('info', 'unknown: may take effect later'),
+    damages.map(({ kind, title, isAllowed }) => boxEntry(`is-${kind}`, isAllowed ? `${title} (allowed)` : title)),
     witnesses.length > 0 && [operationEntry('strong', 'in the witness'), WITNESS_END_ENTRY],
     hasOrder && legendEntry(point, 'the order that the checker found; choose a key or an operation'),
     isAsked && html`<span>the leader was sampled twice a second; a new colour is a new leader</span>`,

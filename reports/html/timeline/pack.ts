@@ -8,8 +8,9 @@ import { type KeyOrder, ordersOf } from '../../../checkers/linearizability/order
 import { type History, NO_PAIR } from '../../../harness/core/history/history.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
-import type { Anomaly } from '../../../harness/core/verdict.ts'
+import type { Anomaly, DamagedOperations } from '../../../harness/core/verdict.ts'
 import { clientOf, type Windows, windowsOf } from '../../../harness/core/windows.ts'
+import type { NamedDamage } from '../../damage.ts'
 import { findingsOf } from '../../findings.ts'
 import { value } from '../../format.ts'
 import type { RunLog } from '../../log-window.ts'
@@ -24,6 +25,8 @@ const MOST_OPERATIONS = 120_000
 /** This limit keeps a page below 4 MB. */
 const MOST_BYTES = 2_200_000
 const MOST_WITNESSES = 60
+/** So many damaged messages are drawn even if they are not the first of their windows. */
+const MOST_EXTRA_LANES = 200
 const MOST_STATES = 20_000
 const MOST_EVENTS = 4000
 const MOST_KEYS_OF_ONE = 16
@@ -43,6 +46,8 @@ export type TimelineRows = {
   /** The keys that each operation touches. A transaction may have several. */
   readonly keys: readonly (readonly string[])[]
   readonly outcome: readonly string[]
+  /** The rows of the operations that a checker names as lost, duplicated or stale. */
+  readonly damaged?: DamagedOperations
   readonly asked: readonly string[]
   readonly result: readonly string[]
   readonly orders: readonly {
@@ -65,16 +70,22 @@ export type PackedTimeline = {
   readonly total: number
   /** The anomalies that the timeline can highlight, in the same order as in the packed data. */
   readonly anomalies: readonly Pick<Anomaly, 'name' | 'key' | 'ops'>[]
+  readonly damages?: readonly NamedDamage[]
   readonly hasOrder: boolean
   readonly hasWindows?: boolean
   /** The source of the lines: the logs of real nodes, whole or in part, or what simulated nodes did. */
   readonly lines: 'logs' | 'part of the logs' | 'events' | 'none'
 }
 
-export function packTimeline(record: RunRecord, history: History, runLog?: RunLog): PackedTimeline {
+export function packTimeline(
+  record: RunRecord,
+  history: History,
+  runLog?: RunLog,
+  damages: readonly NamedDamage[] = [],
+): PackedTimeline {
   const witnessed = witnessesOf(record, history)
   const windows = windowsOf(record.scenario)
-  const ranked = rankedOperations(history, witnessed, windows)
+  const ranked = rankedOperations(history, witnessed, damages, windows)
   const keys = ranked.map((index) => history.columns.keys[history.columns.key[index] as number])
   const orders = ordersOf(history, record.results, keys)
   const lines = (runLog?.lines ?? eventsOf(record)).map((line) => ({ ...line, node: shortName(line.node) }))
@@ -82,7 +93,9 @@ export function packTimeline(record: RunRecord, history: History, runLog?: RunLo
     const invocations = ranked.slice(0, most).sort((a, b) => a - b)
     const rowOf = new Map(invocations.map((index, row) => [index, row]))
     const witnesses = witnessed.map(({ anomaly, invocations: own }) => witnessRow(anomaly, own, rowOf))
-    return { ...columnsOf(record, history, invocations), orders: orderRows(orders, rowOf), witnesses, lines }
+    const rowsOf = (damage: NamedDamage) => damage.invocations.flatMap((index) => rowOf.get(index) ?? [])
+    const damaged = Object.fromEntries(damages.map((damage) => [damage.kind, rowsOf(damage)]))
+    return { ...columnsOf(record, history, invocations), damaged, orders: orderRows(orders, rowOf), witnesses, lines }
   })
   const source = runLog === undefined ? 'events' : runLog.isWhole ? 'logs' : 'part of the logs'
   return {
@@ -90,6 +103,7 @@ export function packTimeline(record: RunRecord, history: History, runLog?: RunLo
     held,
     total: history.operations().reduce((count) => count + 1, 0),
     anomalies: witnessed.map(({ anomaly }) => anomaly),
+    damages,
     hasWindows: windows !== undefined,
     hasOrder: orders.length > 0,
     lines: lines.length === 0 ? 'none' : source,
@@ -137,19 +151,27 @@ function witnessesOf(record: RunRecord, history: History): readonly Witnessed[] 
 
 /**
  * Returns as many invocations as a page can hold, ordered by their priority: the witnesses, then the operations on the
- * first witness's key, and then the others. Within each group, those nearest to the end of that witness come first.
+ * first witness's key, the damaged ones, and the others. Within each group, those nearest to the end of that witness come first.
  */
-function rankedOperations(history: History, witnessed: readonly Witnessed[], windows?: Windows): readonly number[] {
+function rankedOperations(
+  history: History,
+  witnessed: readonly Witnessed[],
+  damages: readonly NamedDamage[],
+  windows?: Windows,
+): readonly number[] {
   const { key, keys, process } = history.columns
+  const damaged = new Set(damages.flatMap(({ invocations }) => invocations))
   // A lane for each place of each window would make thousands, so the first message stands for its window.
-  const isFirst = (index: number) => clientOf(process[index] as number, windows) === process[index]
+  const hasLane = (index: number) =>
+    clientOf(process[index] as number, windows) === process[index] ||
+    (damaged.size <= MOST_EXTRA_LANES && damaged.has(index))
   const ofWitness = new Set(witnessed.flatMap(({ invocations }) => invocations))
   const [first] = witnessed
   const at = first?.invocations.at(-1) ?? 0
   const nearest = (belongs: (index: number) => boolean): readonly number[] => {
     const found: number[] = []
     const visit = (index: number) =>
-      isInvocation(history, index) && isFirst(index) && belongs(index) && found.push(index)
+      isInvocation(history, index) && hasLane(index) && belongs(index) && found.push(index)
     for (let step = 0; step < history.length && found.length < MOST_OPERATIONS; step++) {
       if (step <= at) visit(at - step)
       if (step > 0 && at + step < history.length) visit(at + step)
@@ -158,7 +180,8 @@ function rankedOperations(history: History, witnessed: readonly Witnessed[], win
   }
   const witnesses = [...ofWitness].sort((a, b) => Math.abs(a - at) - Math.abs(b - at) || a - b)
   const ofKey = first === undefined ? [] : nearest((index) => keys[key[index] as number] === first.anomaly.key)
-  return [...new Set([...witnesses, ...ofKey, ...nearest(() => true)])].slice(0, MOST_OPERATIONS)
+  const ofDamage = damaged.size === 0 ? [] : nearest((index) => damaged.has(index))
+  return [...new Set([...witnesses, ...ofKey, ...ofDamage, ...nearest(() => true)])].slice(0, MOST_OPERATIONS)
 }
 
 function columnsOf(record: RunRecord, history: History, invocations: readonly number[]) {

@@ -7,7 +7,7 @@ import { lanesOf } from '../../../reports/html/browser/operations.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { messageFlows } from '../../../reports/message-flow.ts'
 import { textReport } from '../../../reports/text/run.ts'
-import { recordOf } from '../../support/sample-run.ts'
+import { emptyRun, recordOf } from '../../support/sample-run.ts'
 
 const FINAL = { process: 'nemesis', type: 'info', f: 'phase', value: { phase: 'final' } }
 const call = (f, key, asked, value = asked, more = {}) => [
@@ -110,4 +110,13 @@ describe('the callers in a test of own code', () => {
     )
     expect(lanes.map((lane) => lane.map(({ startNs }) => startNs))).toEqual([[4], [0], [1, 8]])
   })
+})
+
+it('the page of a session without operations is about its faults, and has no totals', () => {
+  const { record, history } = emptyRun()
+  const session = { ...record, scenario: { ...record.scenario, workload: 'own-code' } }
+  const [first] = htmlReport(session, history).split('</section>')
+  expect(first).toContain('<h1 id="verdict">The faults of this session</h1>')
+  expect(first).not.toMatch(/nothing can be concluded|not checked|Why there is no verdict/)
+  expect(htmlReport(record, history)).toContain('Unknown: nothing can be concluded')
 })

@@ -233,7 +233,7 @@ describe('the HTML report of a run', () => {
     }))
     const stats: CheckResult = { checker: 'stats', verdict: 'valid', anomalies: [], stats: { functions: { write: 8 } } }
     const text = page({ record: { ...record, results: [...results, stats] }, history })
-    expect(text).toContain('<td class="mono">write 702</td><td class="mono">ok (revision 9002)</td>')
+    expect(text).toContain('<td class="mono">write “702”</td><td class="mono">ok (revision 9002)</td>')
     expect(withoutScripts(text)).not.toMatch(/→ \[\d+, \d+\]|observedAfterwards/)
     expect(text).toContain('smallest margin (ms):\u00a04')
     expect(text).not.toContain('{write: 8}')

@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
+import { losingRun } from '../../support/losing-run.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { keyboardProblems, layoutProblems, recordCanvasTexts } from '../../support/page-audit.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -107,6 +108,45 @@ describe('in a browser', needs(BROWSER), () => {
       await tab.keyboard.press('k')
       await text('count').toMatch(/ of 6/)
       await text('detail').toContain(`key ${await tab.inputValue('#timeline-key')}.`)
+    })
+
+    it('keeps its view in the address, which shows a new tab the same operation', async () => {
+      await openRun(invalidRun())
+      await tab.selectOption('#timeline-witness', '0')
+      await tab.locator('#lanes').press('p')
+      await tab.keyboard.press('+')
+      await tab.fill('#timeline-text', '9')
+      await expect
+        .poll(() => tab.url(), WAIT)
+        .toMatch(/#timeline\?witness=0&key=\w+&text=9&from=[\d.]+&to=[\d.]+&op=\d+$/)
+      const seen = async () => [await tab.locator('.inspector').textContent(), await axis()]
+      const address = tab.url()
+      const before = await seen()
+      await tab.goto('about:blank')
+      await tab.goto(address)
+      await expect.poll(seen, WAIT).toEqual(before)
+
+      await tab.goto(address.replace(/\?.*/, '?witness=99&key=none&node=<b>&from=9&to=x&op=-1&at=1e99'))
+      await expect.poll(() => tab.url(), WAIT).toMatch(/#timeline\?at=[\d.]+$/)
+      await text('count').toMatch(/^Operations \([^o]+\)$/)
+    })
+
+    it('draws lost operations in their own colour, and shows only them after a click on their number', async () => {
+      const { record, history } = losingRun()
+      await openRun({ record, history })
+      const hasColourOfLoss = () =>
+        tab.locator('#lanes-canvas').evaluate((canvas) => {
+          const { data } = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height)
+          return new Uint32Array(data.buffer).includes(0xff2a1ad1)
+        })
+      expect(await hasColourOfLoss()).toBe(true)
+      expect((await drawn()).map(({ text }) => text).join()).toContain('2 lost')
+      await tab.getByRole('link', { name: '3 lost writes' }).click()
+      await text('count').toMatch(/^Operations \(3 of /)
+      await tab.locator('#timeline-near button').first().click()
+      await text('detail').toMatch(/^append 2 → ok.*The checker counts it as lost/)
+      await tab.selectOption('#timeline-outcome', 'fail')
+      await expect.poll(hasColourOfLoss, WAIT).toBe(false)
     })
 
     it('has no text that overlaps or is cut off, at a witness', async () => {

@@ -123,7 +123,7 @@ describe('the verbose report on a terminal', () => {
       'An acknowledged write was lost',
       'what',
       'why',
-      'write 951 → ok (revision 812)',
+      'write “951” → ok (revision 812)',
       'report.html',
       'run again',
     ].map((part) => text.indexOf(part))

@@ -65,8 +65,8 @@ describe('the page of the guarantees', () => {
 describe('the terminal table of the guarantees', () => {
   it('puts each form under its guarantee, with a sentence on its situation or on what was found', () => {
     expect(formsTable([HELD[4], ...BROKEN], false).split('\n')).toEqual([
-      'Totals: 7 writes acknowledged, at least 1 lost, stale reads not counted',
-      '  separately; duplicates not checked.',
+      'Totals: 7 writes acknowledged, at least 1 lost; stale reads not counted',
+      '  separately.',
       '',
       'A committed entry survives its leader’s crash',
       expect.stringMatching(/^✗ guarantee violated {2}leader-crash-after-commit:full /),
