@@ -20,6 +20,8 @@ export function unrehearsedFamilies({ cutShortAt }: Rehearsal, plans: readonly F
     ...verbs.map((verb) => (verb === 'elect' ? 'cut' : (VERBS[verb]?.family ?? verb))),
     ...(/\bport\b/.test(source) ? verbs.map((verb) => `${verb}-port`) : []),
     ...(called.has('lag') && /\bclients\b/.test(source) ? ['client-lag'] : []),
+    // An exact step needs the launcher, as a hold does.
+    ...(/\bexact\s*:/.test(source) ? ['hold'] : []),
     ...[...source.matchAll(/\.fault\(\s*['"`]([\w-]+)/g)].flatMap(([, type]) => type ?? []),
     ...plans.flatMap((plan) => (isPlan(plan) ? plan.families.map(({ type }) => type) : [])),
   ]

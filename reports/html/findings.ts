@@ -151,7 +151,7 @@ function witness(
 ): Markup {
   const { anomaly } = found
   if (anomaly.assertion !== undefined)
-    return html`<p class="soft">The plan stopped there. <a href="#plan">See the times of its steps.</a></p>`
+    return html`<p class="soft">The steps after it were left out. <a href="#plan">See the times of the steps.</a></p>`
   if (window === undefined) {
     return anomaly.ops.length === 0
       ? html`<p class="soft">Seen inside the nodes: it names no operation of a client.</p>`

@@ -4,15 +4,16 @@ import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
 import { ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
-import { areOnlyAssertions } from './assertion.ts'
+import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import type { ScriptRecord } from './script-record.ts'
 
 type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals'>>
 
-/** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system. */
+/** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system, and expecting one excuses no defect. */
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
   const { anomaly } = expected
   if (verdict !== expected.verdict) return false
+  if (anomaly === ASSERTION_FAILED) return areOnlyAssertions(kinds)
   return anomaly === undefined ? !areOnlyAssertions(kinds) : kinds.some((kind) => standsFor(anomaly, kind))
 }
 

@@ -1,10 +1,14 @@
 import assert from 'node:assert'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { plan } from '../../../../harness/contracts/plan.ts'
 import { failedAssertion, scenarioThrew } from '../../../../harness/core/plan/users-error.ts'
 import { assertionRows } from '../../../../harness/core/results/assertion.ts'
 import { isExpected } from '../../../../harness/core/results/expectation.ts'
 import { leadAnomaly, leadingResults } from '../../../../harness/core/results/lead-anomaly.ts'
+import { unrehearsedFamilies } from '../../../../harness/scenario/unrehearsed-steps.ts'
+import { temporaryFolder } from '../../../support/ordeal-command.ts'
 import { staged } from './stage.ts'
 
 function thrownBy(code) {
@@ -29,6 +33,17 @@ describe('a failed assertion', () => {
     const ofJest = Object.assign(new Error('\u001b[31mred\u001b[39m'), { matcherResult: {} })
     expect(failedAssertion(ofJest, 5).message).toBe('red')
     expect(failedAssertion(new TypeError('assert'), 5)).toBeUndefined()
+  })
+
+  it('has no password in its message', () => {
+    const error = thrownBy(() => assert.fail('amqp://guest:hunter22@n1 is down'))
+    expect(failedAssertion(error, 5).message).toBe('amqp://guest:{secret:password}@n1 is down')
+  })
+
+  it('in the rehearsal leaves the launcher to an exact step after it', () => {
+    const file = join(temporaryFolder(), 'mine.ts')
+    writeFileSync(file, "yield* t.kill('it', { when: { log: 'won' }, exact: true })")
+    expect(unrehearsedFamilies({ cutShortAt: [[{ file, line: 1 }]] }, [])).toEqual(['kill', 'hold'])
   })
 
   it('leaves out the steps after it, and its faults are healed', async () => {
@@ -57,6 +72,11 @@ describe('a failed assertion', () => {
       true,
       true,
     ])
+  })
+
+  it('excuses no violation if it is expected', () => {
+    const expected = { verdict: 'invalid', anomaly: 'assertion-failed' }
+    expect(isExpected(expected, 'invalid', ['stale-read', 'assertion-failed'])).toBe(false)
   })
 
   it.each(['committed-entry-lost', 'of-a-plugin'])('does not hide the anomaly %s of a monitor', (name) => {
