@@ -22,7 +22,7 @@ export type FrameNode = NodeLogView & {
 }
 
 export type StepFrame = {
-  readonly step: RecordedStep
+  readonly step: PlacedStep
   readonly facts: readonly Fact[]
   /** The entry under test. It is absent if the logs could not be read. */
   readonly subject: EntryId | undefined
@@ -30,7 +30,7 @@ export type StepFrame = {
   readonly links: readonly FrameLink[]
   readonly messages: readonly FrameMessage[]
   readonly requests: readonly FrameRequest[]
-  /** What was found, if this step shows a violation. */
+  /** What was found, if this step shows a violation or a failed assertion. */
   readonly violation: string | undefined
 }
 
@@ -69,7 +69,7 @@ export function framesOf(record: ScriptRecord, steps: readonly PlacedStep[], his
     ]
     const nodes = logs.map((log) => ({ ...log, isWitness: witnesses.includes(log.node) }))
     before = nodes
-    const violation = refuted[0]?.sentence ?? (byChecker?.step === step ? byChecker.sentence : undefined)
+    const violation = refuted[0]?.sentence ?? (byChecker?.step === step ? byChecker.sentence : step.failure)
     return { step, facts, subject, nodes, links: links[i] ?? [], messages, requests: asked, violation }
   })
 }
@@ -82,13 +82,13 @@ function isViolation({ kind, status }: Fact): boolean {
   return kind === 'held' && status === 'refuted'
 }
 
-/** If only a checker found a violation, it belongs to the step that shows the last operation of the witness. */
+/** A violation that a checker found belongs to the step that shows the last operation of the witness. */
 function checkerViolation(
   record: ScriptRecord,
   steps: readonly RecordedStep[],
   history: History | undefined,
 ): { readonly step: RecordedStep; readonly op: number; readonly sentence: string } | undefined {
-  if (record.verdict !== 'invalid' || steps.some((step) => factsOf(record, step).some(isViolation))) return undefined
+  if (record.verdict !== 'invalid') return undefined
   for (const { ops, sentence } of record.results.flatMap(({ anomalies }) => anomalies)) {
     const op = ops.reduce((last, each) => Math.max(last, each), -1)
     const step = steps.find(({ answers }) => answers.some((each) => [op, history?.columns.pair[op]].includes(each.op)))

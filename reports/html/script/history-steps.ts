@@ -1,18 +1,35 @@
-/** Makes steps for a scenario that tells none of its own, from the confirmed faults and the cited requests in its history. */
+/** Makes steps for a scenario that tells none of its own, from its confirmed faults, its requests and its failed assertion. */
+import { readAppliedDetail } from '../../../harness/core/faults/applied-detail.ts'
 import type { History } from '../../../harness/core/history/history.ts'
-import { type ClientOp, type FaultOp, isClientOp, isFaultOp } from '../../../harness/core/history/op.ts'
+import {
+  type ClientOp,
+  type FaultOp,
+  isClientOp,
+  isFaultOp,
+  isPhaseOp,
+  type Op,
+} from '../../../harness/core/history/op.ts'
 import { nodesOfScenario } from '../../../harness/core/node-names.ts'
+import { assertionPlace, assertionsIn } from '../../../harness/core/results/assertion.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { ClientAnswer, NodeBadge, RecordedStep } from '../../../harness/core/sequence.ts'
 import { partitionText } from '../../diagnosis/partition.ts'
+import { quotedLine } from '../../fault-view.ts'
 import { asSentence, listed, seconds, value } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { type ConfirmedCut, cutsOf } from './cuts.ts'
 
-/** `place` is the index of the step's last op in the history. Only the steps that are made here have one. */
-export type PlacedStep = RecordedStep & { readonly place?: number }
+/** Only the steps that are made here have these fields. */
+export type PlacedStep = RecordedStep & {
+  /** The index of the step's last op in the history. */
+  readonly place?: number
+  /** The message of the assertion that failed in this step. */
+  readonly failure?: string
+}
 
 const MOST_ANSWERS = 5
+/** If a script sends no more requests than this, all are shown. More are a load, of which only the cited ones matter. */
+const MOST_UNCITED = 20
 const STOPPED: ReadonlyMap<string, NodeBadge> = new Map([
   ['kill', 'crashed'],
   ['power', 'crashed'],
@@ -33,13 +50,40 @@ export function citedOps({ story, results, facts }: ScriptRecord): ReadonlySet<n
   ])
 }
 
-/** A step is a fault that began, some faults that healed, or some answers that came with no such change between them. */
 export function historySteps(record: ScriptRecord, history: History): readonly PlacedStep[] {
+  const [assertion] = assertionsIn(record.results)
+  if (assertion === undefined) return stepsOfOps(record, history, Number.POSITIVE_INFINITY)
+  const { timeNs, message } = assertion
+  // In the simulator, the recovery begins at the very time of the failure.
+  const next = [...history.ops()].find((op) => op.time > timeNs || (op.time === timeNs && isAfterScript(op)))
+  const place = (next?.index ?? history.length) - 1
+  const steps = stepsOfOps(record, history, place)
+  const count = steps.filter((step) => step.place <= place).length
+  const logs =
+    steps[count - 1]?.logs ?? nodesOfScenario(record.plan).map((node) => ({ node, commit: 0, overwritten: [] }))
+  const sentence = `At ${seconds(timeNs)}, the assertion in ${assertionPlace(assertion)} failed.`
+  const failed: PlacedStep = { sentence, status: 'proved', facts: [], answers: [], logs, place, failure: message }
+  return [...steps.slice(0, count), failed, ...steps.slice(count)]
+}
+
+function isAfterScript(op: Op): boolean {
+  return isPhaseOp(op) && op.value.phase !== 'main'
+}
+
+/**
+ * A step is a fault that began, some faults that healed, or some answers that came with no such change between them. No step
+ * reaches across the op at the index `border`.
+ */
+function stepsOfOps(
+  record: ScriptRecord,
+  history: History,
+  border: number,
+): readonly (PlacedStep & { readonly place: number })[] {
   const nodes = nodesOfScenario(record.plan)
   const cuts = cutsOf(record.plan, [...history.ops()].filter(isFaultOp))
   const inForce = new Map<string, NodeBadge>()
   const { pair } = history.columns
-  return groupsOf(record, history).map((group) => {
+  return groupsOf(record, history, border).map((group) => {
     const faults = group.filter(isFaultOp)
     for (const { f, value: change } of faults) {
       const state = STOPPED.get(f)
@@ -74,7 +118,12 @@ export function historySteps(record: ScriptRecord, history: History): readonly P
 }
 
 function changeText(op: FaultOp, cuts: readonly ConfirmedCut[]): string {
-  const { phase, nodes } = op.value
+  const { phase, nodes, detail } = op.value
+  const { held } = readAppliedDetail(detail)
+  if (op.f === 'hold')
+    return held === undefined
+      ? `ordeal released the thread of ${listed(nodes)}`
+      : `ordeal held a thread of ${held.node} at the log line ${quotedLine(held)}`
   const [applied, healed] = VERBS.get(op.f) ?? []
   if (applied !== undefined) return `ordeal ${phase === 'applied' ? applied : healed} ${listed(nodes)}`
   const cut = cuts.find(({ began }) => began === op.index)
@@ -83,9 +132,17 @@ function changeText(op: FaultOp, cuts: readonly ConfirmedCut[]): string {
   return `the fault “${op.f}”${nodes.length > 0 ? ` on ${listed(nodes)}` : ''} ${phase === 'applied' ? 'began' : 'ended'}`
 }
 
-function groupsOf(record: ScriptRecord, history: History): readonly (readonly (FaultOp | ClientOp)[])[] {
-  const cited = citedOps(record)
+function groupsOf(
+  record: ScriptRecord,
+  history: History,
+  border: number,
+): readonly (readonly (FaultOp | ClientOp)[])[] {
   const ops = [...history.ops()]
+  const ofScript = ops.slice(0, ops.find(isAfterScript)?.index).filter((op) => op.type === 'invoke')
+  const cited = new Set([
+    ...citedOps(record),
+    ...(ofScript.length <= MOST_UNCITED ? ofScript.map(({ index }) => index) : []),
+  ])
   const confirmed = new Set(
     ops.flatMap((op) => (isFaultOp(op) && op.value.phase === 'verified' ? [op.value.fault] : [])),
   )
@@ -96,7 +153,8 @@ function groupsOf(record: ScriptRecord, history: History): readonly (readonly (F
     const isChange = isFaultOp(op) && confirmed.has(op.value.fault) && ['applied', 'healed'].includes(op.value.phase)
     const isAnswer = isClientOp(op) && op.type !== 'invoke' && begun >= 0 && (cited.has(op.index) || cited.has(begun))
     if (!isChange && !isAnswer) continue
-    const last = groups.at(-1) ?? []
+    const latest = groups.at(-1) ?? []
+    const last = op.index > border && latest.some(({ index }) => index <= border) ? [] : latest
     const isAlike = last[0] !== undefined && kindOf(last[0]) === kindOf(op) && kindOf(op) !== 'applied'
     // New cuts or rules take the place of the old ones at once, so the end of those is no step.
     const isReplacing =

@@ -103,13 +103,15 @@ function tally({ nodes, subject }: StepFrame): string {
   const holders = readable.filter(({ entries }) => has(entries, subject))
   const knowing = holders.filter(({ commit }) => commit >= (subject?.index ?? 0)).map(({ node }) => node)
   const logs = `${readable.length} logs${readable.length < nodes.length ? ' that are known' : ''}`
+  if (readable.length === 0) return 'No log is known in this step.'
   if (holders.length === 0) {
     const isGone = nodes.some(({ overwritten }) => has(overwritten, subject))
-    return isGone ? `The ★ entry is left in none of the ${logs}.` : 'The ★ entry is in none of these logs yet.'
+    return `The ★ entry is ${isGone ? 'left ' : ''}in none of the ${logs}.`
   }
   const where = knowing.length === nodes.length ? 'every node' : listed(knowing)
   const commit = knowing.length === 0 ? 'none shows it as committed' : `is committed at ${where}`
-  return `The ★ entry is in ${holders.length} of the ${logs}, and ${commit}.`
+  const share = holders.length === readable.length ? 'all' : `${holders.length} of the`
+  return `The ★ entry is in ${share} ${logs}, and ${commit}.`
 }
 
 export function logsKey(frames: readonly StepFrame[]): Content {

@@ -82,9 +82,10 @@ export function stepper(record: ScriptRecord, place: StepperPlace): Content {
   return html`<div class="stepper" id="${place.id}" role="group" aria-label="${place.label}">${parts}</div>`
 }
 
-/** The page opens on the violation, or else on the first step that failed, the first rollback, the first crash, or the second step. */
+/** The page opens on the violation, or else on a failed assertion or step, the first rollback, the first crash, or the second step. */
 function openingFrame(frames: readonly StepFrame[]): number | undefined {
   return [
+    frames.findIndex(showsViolation),
     frames.findIndex(({ violation }) => violation !== undefined),
     frames.findIndex(({ step }) => step.status !== 'proved'),
     frames.findIndex(({ nodes }) => nodes.some(({ overwritten }) => overwritten.length > 0)),
@@ -101,18 +102,30 @@ function toneOf({ violation, step }: StepFrame): string {
 /** If a step's checks did not all pass, the step may not have happened, so its description is labelled "Expected". */
 function caption(record: ScriptRecord, frames: readonly StepFrame[], index: number): Markup {
   const { step, facts, violation } = frames[index] as StepFrame
-  const isFirst = frames.findIndex((frame) => frame.violation !== undefined) === index
-  const remark = violation === undefined ? '' : isFirst ? ' · ✗ The violation shows here' : ' · ✗ Violated'
-  const number = html`<small class="count">Step ${index + 1} of ${frames.length}${remark}</small> `
+  const number = html`<small class="count">Step ${index + 1} of ${frames.length}${remarkOf(frames, index)}</small> `
   // A log entry's (term, index) must not break across lines.
   const sentence = clipped(step.sentence, LONGEST_SENTENCE)
     .split(/(\(\d+, \d+\))/)
     .map((part, i) => (i % 2 === 1 ? html`<span class="plain">${part}</span>` : part))
   if (step.status === 'proved' && violation === undefined) return html`<figcaption>${number}${sentence}</figcaption>`
+  if (step.failure !== undefined)
+    return html`<figcaption>${number}<strong>${clipped(step.failure, LONGEST_SENTENCE)}</strong> <small>${sentence}</small></figcaption>`
   const found = violation ?? facts.find(({ status }) => status === step.status)?.sentence ?? step.doubt ?? ''
   const lead = violation === undefined && step.status === 'unknown' ? 'Not proved' : 'Found'
   const finding = html`<strong>${lead}: ${named(record, found).replace(/\.$/, '')}.</strong>`
   return html`<figcaption>${number}${finding} <small>${step.status !== 'proved' && 'Expected: '}${sentence}</small></figcaption>`
+}
+
+function remarkOf(frames: readonly StepFrame[], index: number): string {
+  const { step, violation } = frames[index] as StepFrame
+  if (step.failure !== undefined) return ' · ✗ An assertion failed here'
+  if (violation === undefined) return ''
+  return frames.findIndex(showsViolation) === index ? ' · ✗ The violation shows here' : ' · ✗ Violated'
+}
+
+/** A failed assertion states the user's own wish, and violates no guarantee. */
+function showsViolation({ step, violation }: StepFrame): boolean {
+  return violation !== undefined && step.failure === undefined
 }
 
 function named(record: ScriptRecord, sentence: string): string {
@@ -150,7 +163,7 @@ function evidence(record: ScriptRecord, frame: StepFrame, number: number, page: 
     ),
   ]
   const ofScript =
-    record.sequence === undefined
+    record.sequence === undefined && frame.step.failure === undefined
       ? html`<a href="${page}#files">history.jsonl, with the measurement that confirmed the fault</a>`
       : html`<a href="${page}#script">what the script did, and when</a>`
   const messages = frame.messages.map((message) => `Message ${message.n} of the trace, ${messageText(message)}`)

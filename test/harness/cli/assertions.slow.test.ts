@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { figuresOf } from '../../support/frame-evidence.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const IMPORTS = "import assert from 'node:assert'\nimport { plan, steps } from 'ordeal'\n"
@@ -87,6 +88,13 @@ describe('an assertion in a directed scenario', () => {
     expect(read('mine-kill/latest/report.html')).toMatch(
       /An assertion failed: too slow.*✗ failed<\/div><\/td><th[^>]*>7</s,
     )
+    const frames = figuresOf(read('mine-kill/latest/report.html')).map((frame) => frame.split('</figcaption>')[0])
+    expect(frames.slice(0, 4)).toEqual([
+      expect.stringContaining('a request to n1 ended'),
+      expect.stringContaining('ordeal killed'),
+      expect.stringMatching(/An assertion failed here.*too slow.*the assertion in mine\.ts:7 failed/),
+      expect.stringContaining('ordeal restarted'),
+    ])
     expect((await run('check', 'runs/mine-kill/latest')).exitCode).toBe(1)
     expect((await run(...RUN, '--expect', 'invalid')).exitCode).toBe(1)
     expect((await run(...RUN, '--expect', 'invalid:assertion-failed')).exitCode).toBe(0)

@@ -1,6 +1,7 @@
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
+import { historySteps } from '../../../../reports/html/script/history-steps.ts'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { BROWSER, launchBrowser } from '../../../support/chromium.ts'
 import { figuresOf, unsupported } from '../../../support/frame-evidence.ts'
@@ -87,6 +88,31 @@ describe('the frames of an attempt', () => {
     expect(pageOf({ ...ROLLBACK, record: { ...ROLLBACK.record, ...found([]) } })).toContain(
       'belongs to none of these steps',
     )
+  })
+
+  it('mark the read that misses a write, although an earlier step has already shown a violation', () => {
+    const [early] = simulatedForms(['minority-write-rolled-back:packets'], 'ack-on-leader-write')
+    const frames = framesOf(early)
+    expect(counts(frames, 'The violation shows here')).toEqual([0, 0, 1, 0, 0, 0, 0])
+    expect(frames.slice(3).find((frame) => frame.includes('✗ Violated'))).toMatch(/is-witness.*returned 1/s)
+  })
+
+  it('claim nothing about logs that are not known', () => {
+    const [kept] = simulatedForms(['minority-write-rolled-back:packets'], 'no-conflict-truncation')
+    expect(framesOf(kept)[5]).toContain('The ★ entry is in none of the 3 logs that are known.')
+  })
+
+  it('name the log line at which a thread was held', () => {
+    const held = { node: 'n1', line: 'election won term=3', thread: { id: 1, name: 'a' }, pattern: 'won', sinceNs: 0 }
+    const builder = new HistoryBuilder()
+    for (const [index, phase] of ['applied', 'verified', 'healed'].entries()) {
+      const value = { fault: 0, phase, target: 'plan', nodes: ['n1'], detail: phase === 'applied' ? { held } : null }
+      builder.add({ index, time: 0, process: 'nemesis', type: 'info', f: 'hold', value })
+    }
+    expect(historySteps(ROLLBACK.record, builder.finish()).map(({ sentence }) => sentence)).toEqual([
+      'At 0.000 s, ordeal held a thread of n1 at the log line "election won".',
+      'At 0.000 s, ordeal released the thread of n1.',
+    ])
   })
 
   it('end with the violation if there are too many steps before it', () => {
