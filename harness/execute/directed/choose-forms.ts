@@ -44,7 +44,7 @@ export function chooseForms(
     const why = whyNot(tested, each)
     if (why !== undefined)
       throw new UsageError('NOT_ON_SYSTEM', `${fullName(each)} cannot run on ${system}: ${why}`, {
-        hint: '`ordeal list scenarios` shows the other scenarios.',
+        hint: hintFor(tested, each),
       })
     const isNamed = names.includes(fullName(each))
     const isUnasked = !isNamed && isOnRequest(scenario, form.name) && !isOnRequest(scenario)
@@ -66,6 +66,12 @@ export function takesAnyCluster(text: string): boolean {
 
 export function fullName({ scenario, form }: Chosen): string {
   return `${scenario.name}:${form.name}`
+}
+
+function hintFor(tested: FormSubject, { scenario, form }: Chosen): string {
+  return whyNot(tested, { scenario: { workload: 'register', ...scenario }, form }) === undefined
+    ? "Add `workload: 'register'` to the scenario, so that it accepts plain values."
+    : '`ordeal list scenarios` shows the other scenarios.'
 }
 
 function refusal(misfit: Chosen & Misfit): UsageError {

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -16,6 +16,17 @@ describe('a directed scenario from a user’s file', () => {
     attempt = join('runs/mine-kill', readdirSync(join(folder, 'runs/mine-kill'))[0] ?? '')
     rmSync(join(folder, 'mine.ts'))
   }, 60_000)
+
+  it('is told to name its workload on a system that answers with plain values', async () => {
+    const cwd = temporaryFolder()
+    const form = "{ name: 'a', nodes: 3, by: 'packets', summary: 'a' }"
+    const scenario = `{ name: 'bare', summary: 'a', forms: [${form}], functions: ['read'], *script() {} }`
+    const system = "defineSystem({ name: 'mine', image: 'mine', port: 1, client: () => ({}) })"
+    writeFileSync(join(cwd, 'bare.ts'), `export default ${scenario}`)
+    writeFileSync(join(cwd, 'store.ts'), `import { defineSystem } from 'ordeal'\nexport default ${system}`)
+    const { exitCode, stderr } = await ordeal(['guarantees', './bare.ts', '--system', './store.ts'], { cwd })
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining("Add `workload: 'register'`")])
+  })
 
   it('also runs in worker threads', async () => {
     await ordeal(['new', 'scenario', 'many'], { cwd: folder })
