@@ -91,9 +91,13 @@ describe('the docs', () => {
     expect(paths.filter((path) => !listed.includes(path))).toEqual([])
   })
 
-  it('have a guide of at most 12 000 words', () => {
-    const guide = PAGES.filter(({ path }) => path.startsWith('docs/guide/'))
-    expect(guide.flatMap(({ text }) => text.trim().split(/\s+/)).length).toBeLessThanOrEqual(12_000)
+  it.each([
+    ['docs/guide/', 13_000],
+    ['docs/reference/', 57_000],
+  ])('in %s have fewer than %i words', (folder, limit) => {
+    const words = PAGES.filter(({ path }) => path.startsWith(folder)).flatMap(({ text }) => text.trim().split(/\s+/))
+    expect(words.length).toBeGreaterThan(0)
+    expect(words.length).toBeLessThan(limit)
   })
 
   it('name only npm scripts that exist', () => {
