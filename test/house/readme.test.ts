@@ -10,12 +10,12 @@ describe('the commands of the README', () => {
     const kinds = new Set(readmeSteps().map(({ needs }) => needs))
     expect([...kinds]).toEqual([
       'clone',
-      'reader',
       'project',
       'tarball',
       'nothing',
-      'git',
       'guarantees',
+      'git',
+      'reader',
       'kv',
       'shop',
       'time',
@@ -29,7 +29,7 @@ describe('the commands of the README', () => {
     },
   )
 
-  it("begin with the same five ways in as the guide's first page", () => {
+  it("have the same five ways in as the guide's first page", () => {
     const waysIn = ({ text }) => text.replace(/\(\S*?([\w-]+\.md)\)/g, '$1').match(/^\| \[a .*/gm)
     expect(waysIn(README)).toHaveLength(5)
     expect(waysIn(pages().find(({ path }) => path === 'docs/guide/concepts.md'))).toEqual(waysIn(README))
@@ -40,6 +40,14 @@ describe('the commands of the README', () => {
     const { code } = codeBlocks(guide).find(({ language }) => language === 'py')
     expect(readFileSync(join(ROOT, 'docs/examples/kv/client.py'), 'utf8')).toBe(code)
   })
+})
+
+it('the README says first what ordeal does, and has the four main uses before the other ways in', () => {
+  const [opening, first] = README.text.split(/^## /m)
+  expect(opening.replaceAll(/\s+/g, ' ')).toMatch(
+    /kills leaders, cuts networks and skews clocks.*linearizability and lost writes/,
+  )
+  expect(first).toMatch(/^The four main uses/)
 })
 
 it('the guide to Raft stores shows the definition of the example store', () => {

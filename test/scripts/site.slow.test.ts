@@ -1,4 +1,4 @@
-/** Builds the manual's site as `npm run docs:site` does, which downloads the generator. The browser gets its files without a server. */
+/** Builds the manual's site as `npm run docs:site` does, which downloads the generator. */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -6,12 +6,24 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { BROWSER, launchBrowser } from '../support/chromium.ts'
 import { links, pages } from '../support/markdown.ts'
 import { needs } from '../support/prerequisites.ts'
+import { fileOf, ORIGIN, openSearch, SITE, search } from '../support/site.ts'
 import { ROOT } from '../support/source-files.ts'
 
-const SITE = join(ROOT, 'scripts/site/dist/site')
-const ORIGIN = 'http://localhost'
+/** Each search has a page that must be among its first three hits. */
+const SEARCHES = {
+  'clock skew': 'reference/clocks|guide/first-run',
+  'assert in a scenario': 'guide/write-a-nemesis-scenario',
+  'split brain': 'reference/elections',
+  'github actions': 'guide/suites',
+  'leader crashes before followers commit': 'guide/directed-scenarios',
+  'uncommitted rollback': 'guide/directed-scenarios',
+  'reproduce a CI failure locally': 'guide/suites',
+  'custom fault': 'extend/adding-a-nemesis',
+  'flaky test retry': 'guide/suites',
+  'coming from Jepsen': 'guide/from-jepsen',
+  UNKNOWN_SYSTEM: 'reference/troubleshooting',
+}
 
-const fileOf = ({ pathname }) => join(SITE, decodeURIComponent(pathname).replace(/\/$/, '/index.html'))
 const read = (file) => readFileSync(join(SITE, file), 'utf8')
 
 function isDead(url) {
@@ -50,18 +62,12 @@ describe("the manual's site", () => {
     const browser = await launchBrowser()
     onTestFinished(() => browser.close())
     const tab = await browser.newPage({ viewport: { width: 390, height: 800 } })
-    tab.setDefaultTimeout(120_000)
     const origins = new Set()
-    await tab.route('**', (route) => {
-      const url = new URL(route.request().url())
-      origins.add(url.origin)
-      return existsSync(fileOf(url)) ? route.fulfill({ path: fileOf(url) }) : route.abort()
-    })
-    await tab.goto(ORIGIN)
-    // The button works only once Vue has taken over the page.
-    await tab.waitForFunction(() => '__vue_app__' in document.querySelector('#app'))
-    await tab.getByRole('button', { name: 'Search' }).click()
-    await tab.getByRole('searchbox').fill('why is my result unknown')
+    tab.on('request', (request) => origins.add(new URL(request.url()).origin))
+    await openSearch(tab)
+    for (const [words, page] of Object.entries(SEARCHES))
+      expect.soft((await search(tab, words)).slice(0, 3).join(' '), words).toMatch(new RegExp(page))
+    await search(tab, 'why is my result unknown')
     await tab.locator('.result[href*="generated/unknown"]').first().click()
     await tab.getByRole('heading', { level: 1, name: 'Why is my result unknown?' }).waitFor()
     expect(await tab.evaluate(() => document.documentElement.scrollWidth)).toBe(390)

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { defineConfig, type MarkdownRenderer } from 'vitepress'
 import { copyPages, sidebar } from '../pages.ts'
+import { boostDocument, fuzzy, processTerm, tokenize } from '../search.ts'
 
 const srcDir = join(import.meta.dirname, '../dist/pages')
 copyPages(srcDir)
@@ -41,7 +42,13 @@ export default defineConfig({
       { text: 'Changes', link: '/CHANGELOG' },
     ],
     sidebar: sidebar(),
-    search: { provider: 'local', options: { detailedView: true } },
+    search: {
+      provider: 'local',
+      options: {
+        detailedView: true,
+        miniSearch: { options: { tokenize, processTerm }, searchOptions: { boostDocument, fuzzy } },
+      },
+    },
   },
   // The search index is one large chunk, which is loaded only on demand.
   vite: { build: { chunkSizeWarningLimit: 4_000 } },

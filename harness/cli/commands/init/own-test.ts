@@ -1,4 +1,4 @@
-/** `ordeal init --test` copies an example of the guide "Test your own code". */
+/** `ordeal init --test` copies an example of docs/guide/test-your-own-code.md. */
 import { EXIT } from '../../exit-codes.ts'
 import { print } from '../../terminal/output.ts'
 import { templateAt, writeIfNew } from '../templates.ts'
