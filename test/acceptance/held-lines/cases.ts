@@ -6,7 +6,8 @@ import { onEngine } from '../clock-helper/engines.ts'
 import { buildImages, recorded } from '../support/records.ts'
 import { exactKills } from './exact-kills.ts'
 
-const ROUNDS = 4
+/** Single runs differ by up to a tenth, so fewer rounds cannot tell 0.95 from 1. */
+const ROUNDS = 10
 /** The launcher costs most while a trap is set, because it then reads every line. This one is set throughout, and catches nothing. */
 const PLANS = {
   plain: [{ wait: '1s' }],
