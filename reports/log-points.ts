@@ -13,7 +13,7 @@ const ENDINGS: { readonly [ended in SweepEnd]: string } = {
   limit: `; it stopped at its limit of ${SWEEP_LIMIT_NS / 60e9} minutes, which --time lifts`,
   violation: '; it stopped at the first violation',
   stuck: '; it stopped when the cluster did not recover',
-  run: '',
+  run: '; the run ended before it had tried everything',
 }
 
 /** Returns a text such as 'at 9 of 12 kinds of line, for 4.0 s each, and killed at 3'. */

@@ -60,6 +60,7 @@ export class LineSweep {
   readonly #book: LineBook
   #doing: string | undefined = 'learning the kinds of log line'
   #ended: SweepEnd | undefined
+  #hasTriedAll = false
   /** For each election that was provoked without a trap, the time until a write was acknowledged. */
   readonly #outagesNs: number[] = []
   /** The lines of the current provocation. */
@@ -81,7 +82,9 @@ export class LineSweep {
   }
 
   get record(): LogPointsRecord {
-    return { holdNs: this.#holdNs, kinds: this.#book.kinds, ended: this.#ended ?? 'run' }
+    const ended = this.#ended ?? 'run'
+    const isComplete = ended === 'run' && this.#hasTriedAll
+    return { holdNs: this.#holdNs, kinds: this.#book.kinds, ended: isComplete ? 'complete' : ended }
   }
 
   /** Sentences on signs that the holds prove little. */
@@ -117,6 +120,7 @@ export class LineSweep {
     yield* this.#learn()
     while (this.#mayGoOn() && this.#book.kinds.length > 0) {
       const trial = this.#book.next()
+      this.#hasTriedAll ||= trial === undefined
       if (trial !== undefined) yield* this.#try(trial)
       else if (isOpenEnded) this.#ended = 'complete'
       else this.#book.beginRound()

@@ -16,7 +16,7 @@ export type TriedLine = {
   readonly leaderChanges: number
 }
 
-/** `stuck` means that the cluster stopped serving, and `run` that the run's time was over or the user ended it. */
+/** `stuck` means that the cluster stopped serving, and `run` that the run ended before everything had been tried once. */
 export type SweepEnd = 'complete' | 'limit' | 'violation' | 'stuck' | 'run'
 
 export type LogPointsRecord = {

@@ -158,7 +158,8 @@ describe('--nemesis log-points', () => {
     const isViolated = ({ atLines }) => atLines.length > 0
     expect(await swept({ isViolated })).toMatchObject({ ended: 'violation', atLines: [{}] })
     const { ended, kinds } = await swept({ isViolated, timeMs: 250_000 })
-    expect([ended, kinds[0].holds > 4]).toEqual(['run', true])
+    expect([ended, kinds[0].holds > 4]).toEqual(['complete', true])
+    expect(await swept({ timeMs: 80_000 })).toMatchObject({ ended: 'run', verdict: 'valid' })
   })
 
   it('names the hold after which the cluster stood still, and restarts it so that clients can see any loss', async () => {
