@@ -6,7 +6,7 @@
 import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import type { OpCounts } from '../harness/core/results/record.ts'
 import type { Totals } from '../harness/core/results/totals.ts'
-import type { Verdict } from '../harness/core/verdict.ts'
+import type { DamageKind, Verdict } from '../harness/core/verdict.ts'
 import type { DrawnTransaction, DrawnWitness } from './isolation-sentences.ts'
 
 /** Names an operation by its line or line:column in the history file, such as '7' or '7:35'. A transaction's name is like 'T7'. */
@@ -59,6 +59,8 @@ export type Reading = 'transactions' | 'keyed' | 'plain'
 export type CheckedFile = FileHead & {
   /** A check that counts no damage, such as that of an isolation level, has no totals. */
   readonly totals?: Totals | undefined
+  /** Returns the operations that the checker names as lost, duplicated or stale. Only the HTML page needs them. */
+  damaged?(): readonly (readonly [DamageKind, readonly OperationName[]])[]
   /** The sentences that explain the verdict. */
   readonly reasons: readonly string[]
   /** Why the verdict is unknown, if it is. */

@@ -19,13 +19,17 @@ const MOST_FAULTS = 3
 /** Each of these anomalies costs a few passes over the history. */
 const MOST_ANOMALIES = 10
 
-export type NamedDamage = {
-  readonly kind: DamageKind
-  /** A text such as '12 lost records'. */
-  readonly title: string
+/** `title` is a text such as '12 lost records'. */
+export type DamageLabel = { readonly kind: DamageKind; readonly title: string; readonly isAllowed: boolean }
+
+export function damageLabel(totals: Totals, kind: DamageKind, marked: number): DamageLabel {
+  const title = counted(marked, kind === 'stale' ? 'stale read' : `${kind} ${clipped(totals.noun, 30)}`)
+  return { kind, title, isAllowed: totals[kind]?.isAllowed === true }
+}
+
+export type NamedDamage = DamageLabel & {
   /** The number in the run's totals. */
   readonly total: number
-  readonly isAllowed: boolean
   readonly invocations: readonly number[]
   /** The times at which those with the outcome ok completed, in ascending order. */
   readonly acknowledgedNs: Float64Array
@@ -43,10 +47,8 @@ export function namedDamages(record: RunRecord, history: History): readonly Name
     const ends = invocations.map((index) => pair[index] as number)
     const acknowledged = ends.filter((end) => OP_TYPES[type[end] as number] === 'ok')
     return {
-      kind,
-      title: counted(invocations.length, kind === 'stale' ? 'stale read' : `${kind} ${clipped(totals.noun, 30)}`),
+      ...damageLabel(totals, kind, invocations.length),
       total: totals[kind].count,
-      isAllowed: totals[kind].isAllowed === true,
       invocations,
       acknowledgedNs: Float64Array.from(acknowledged, (end) => time[end] as number).sort(),
     }
@@ -126,9 +128,11 @@ export function timingText(damage: NamedDamage, faults: readonly FaultView[]): s
     return i === 0 ? `${amount} ${number === 1 ? 'was' : 'were'} ${verb} ${when}` : `${amount} ${when}`
   })
   const unanswered = invocations.length - acknowledgedNs.length
+  const isFollowed = faults.some(({ startNs = 0 }) => startNs > (acknowledgedNs[0] as number))
   const overlaps = named.reduce((sum, { number }) => sum + number, 0) > during(worst)
   return [
     `${listed(texts)}.`,
+    kind === 'lost' && hit.length === 0 && isFollowed && 'A later fault may still have caused the loss.',
     overlaps && 'Some of these faults overlap.',
     unanswered > 0 && `The history has no acknowledgement for ${count(unanswered)}.`,
     kind === 'stale' && damage.total !== invocations.length && 'The totals count the writes that such reads missed.',

@@ -6,6 +6,7 @@ import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import {
+  damagedPlaces,
   type FileAnomaly,
   type FileOperation,
   type FileVerdict,
@@ -26,7 +27,7 @@ export type Checked = {
   readonly anomalies: readonly FileAnomaly[]
   /** The reason why the checker has no verdict. */
   readonly doubt: Doubt | undefined
-  /** Adds the checker's totals to the verdict that the file gets in the end. */
+  /** Adds the checker's totals and its damaged operations to the verdict that the file gets in the end. */
   withTotals(judged: FileVerdict): FileVerdict
 }
 
@@ -61,7 +62,8 @@ export function checkedBy(
     doubt: result.doubts?.[0],
     withTotals: (judged) => {
       const results = [{ ...result, anomalies: judged.anomalies.map((each) => ({ ...each, ops: [] })) }]
-      return { ...judged, totals: totalsOf({ results, verdict: judged.verdict, counts: { byFunction: {} } }) }
+      const totals = totalsOf({ results, verdict: judged.verdict, counts: { byFunction: {} } })
+      return { ...judged, totals, damaged: damagedPlaces(result.damaged ?? {}, operationAt) }
     },
   }
 }

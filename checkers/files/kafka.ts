@@ -23,6 +23,7 @@ import {
 } from '../log/steps.ts'
 import { lacksPollAnswer } from './poll-answers.ts'
 import {
+  damagedPlaces,
   type FileOperation,
   type FileVerdict,
   type FileWorkload,
@@ -72,7 +73,8 @@ function judge(given: readonly FileOperation[]): FileVerdict {
     ...notesOn(new Set(operations.map(({ f }) => f)), figures),
     ...(dispute && anomalies.length > 0 ? [`Left out: ${dispute.sentence}.`] : []),
   ]
-  return { ...verdictOf(anomalies, dispute ?? doubt, notes), totals: dispute ? undefined : totalsIn(judged) }
+  const damaged = damagedPlaces(totalDamage(logs), (nth) => inFile[nth] as FileOperation)
+  return { ...verdictOf(anomalies, dispute ?? doubt, notes), totals: dispute ? undefined : totalsIn(judged), damaged }
 }
 
 /** A file has no final polls that would say which of two records at one offset was lost, so any anomaly makes the counts lower bounds. */

@@ -7,7 +7,7 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { OpCounts } from '../../harness/core/results/record.ts'
 import type { Totals } from '../../harness/core/results/totals.ts'
-import { concluded, type Verdict } from '../../harness/core/verdict.ts'
+import { concluded, type DamagedOperations, type DamageKind, type Verdict } from '../../harness/core/verdict.ts'
 
 /** An operation of a file, with its key taken out of its values. `call` and `end` order it among the others. */
 export type FileOperation = {
@@ -39,6 +39,8 @@ export type FileVerdict = {
   readonly anomalies: readonly FileAnomaly[]
   readonly notes: readonly string[]
   readonly totals?: Totals | undefined
+  /** Where the lost, duplicated and stale operations begin in the file. */
+  readonly damaged?: readonly (readonly [DamageKind, readonly FilePosition[]])[]
 }
 
 export type CountedVerdict = FileVerdict & { readonly counts: OpCounts }
@@ -116,6 +118,17 @@ export function originOf({ recorded: { invocation, completion } }: { readonly re
 
 export function witnessOf(operations: readonly FileOperation[]): Pick<FileAnomaly, 'operations' | 'places'> {
   return { operations: operations.map(operationText), places: operations.map(({ recorded }) => recorded.invocation) }
+}
+
+/** `operationAt` returns the file's operation for a checker's index. */
+export function damagedPlaces(
+  damaged: DamagedOperations,
+  operationAt: (index: number) => FileOperation,
+): NonNullable<FileVerdict['damaged']> {
+  return (['lost', 'duplicated', 'stale'] as const).map((kind) => [
+    kind,
+    (damaged[kind] ?? []).map((index) => operationAt(index).recorded.invocation),
+  ])
 }
 
 function operationText(operation: FileOperation): string {

@@ -104,7 +104,11 @@ describe('the count for each fault', () => {
       '2 were acknowledged during kill one (n3) from 10.0 s to 35.0 s and 1 outside any fault.',
     ],
     [[killOf('n3', 12_000, 37_000)], 'all were acknowledged during kill one (n3) from 12.0 s to 37.0 s.'],
-    [[killOf('n3', 40_000, 50_000)], 'all were acknowledged outside any fault.'],
+    [
+      [killOf('n3', 40_000, 50_000)],
+      'all were acknowledged outside any fault. A later fault may still have caused the loss.',
+    ],
+    [[killOf('n3', 1000, 2000)], 'all were acknowledged outside any fault.'],
     [
       [killOf('n3', 10_000, 30_000), killOf('n2', 20_000, 40_000)],
       '2 were acknowledged during kill one (n3) from 10.0 s to 30.0 s and 2 during kill one (n2) from 20.0 s to 40.0 s. Some of these faults overlap.',

@@ -4,6 +4,7 @@ import { shortenedFinding } from '../../../checkers/history-file.ts'
 import { ordersOf } from '../../../checkers/linearizability/orders.ts'
 import { meaningOf } from '../../../checkers/meanings.ts'
 import type { CheckedFile, ShownAnomaly } from '../../../reports/checked-file.ts'
+import { namedDamages } from '../../../reports/damage.ts'
 import { findingsIn, otherReasons } from '../../../reports/doubt-sentences.ts'
 import { asSentence, listed } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
@@ -50,6 +51,7 @@ export function byCheckers({ source, options, budget }: Check): CheckedFile & { 
     checked: `${listed(applied.map(({ checker }) => checker)) || 'no guarantee'}${model === undefined ? '' : ` against the model ${model}`}`,
     counts: record.counts.all,
     totals: applied.length === 0 ? undefined : totalsOf(record),
+    damaged: () => namedDamages(record, history).map(({ kind, invocations }) => [kind, invocations.map(nameOf)]),
     reasons: [...findingsIn(record).map(({ sentence }) => sentence), ...otherReasons(record)].map(asSentence),
     doubts: record.doubts,
     findings,

@@ -61,6 +61,7 @@ export async function byModel({ source, options, budget }: Check): Promise<Check
     checked: `linearizability against the model ${checked.model}`,
     counts: countsOf(read),
     totals: totalsIn(read, checked, findings),
+    damaged: () => [['stale', findings.flatMap(({ name, misfit }) => (name === 'stale-read' && misfit) || [])]],
     reasons: reasonsOf(checked),
     doubts: checked.verdict === 'undecided' ? [doubtOf(checked)] : undefined,
     findings,

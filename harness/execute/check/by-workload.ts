@@ -94,7 +94,7 @@ function resultOf(
   path: string,
   checker: string,
   opening: string,
-  { counts, totals, ...judged }: CountedVerdict,
+  { counts, totals, damaged = [], ...judged }: CountedVerdict,
 ): CheckedFile {
   const notes = [opening, ...judged.notes]
   const anomalies = judged.anomalies.map(({ places: _, ...released }) => released)
@@ -104,6 +104,7 @@ function resultOf(
     checked: checker,
     counts,
     totals,
+    damaged: () => damaged.map(([kind, places]) => [kind, places.map(nameAt)]),
     reasons: judged.reason === undefined ? [] : [`No verdict: ${judged.reason}.`],
     doubts: judged.doubts,
     findings: judged.anomalies.map((each) => ({

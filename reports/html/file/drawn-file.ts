@@ -3,6 +3,7 @@
  * no known unit and may be absent, so events have positions instead, which only order them, and are named by their lines.
  */
 import type { CheckedFile, LegalOrder, ShownAnomaly } from '../../checked-file.ts'
+import { type DamageLabel, damageLabel } from '../../damage.ts'
 import { asSentence } from '../../format.ts'
 
 export type DrawnOperation = {
@@ -53,10 +54,13 @@ export type FileContents = {
   readonly hasRealTime: boolean
 }
 
+export type FileDamage = DamageLabel & { readonly operations: readonly DrawnOperation[] }
+
 export type DrawnFile = Omit<CheckedFile, 'findings' | 'orders'> & {
   readonly findings: readonly FileFinding[]
   readonly contents: FileContents | undefined
   readonly orders: readonly FileOrder[]
+  readonly damages: readonly FileDamage[]
 }
 
 /** `read` is the contents of the file, or a note on why they are missing. */
@@ -85,8 +89,14 @@ export function drawnFile(result: CheckedFile, read: FileContents | string | und
       return [...Map.groupBy(operations, ({ keys }) => keys[0]).values()].map((ofKey) => ({ operations: ofKey }))
     return [{ ...order, operations, failed: failed && operation && { ...failed, operation } }]
   })
+  const { totals } = result
+  const damages = (result.damaged?.() ?? []).flatMap(([kind, names]) => {
+    const operations = named(names)
+    if (!totals?.[kind]?.count || operations.length === 0) return []
+    return { ...damageLabel(totals, kind, operations.length), operations }
+  })
   const notes = [result.notes, result.choice ?? [], typeof read === 'string' ? read : []].flat()
   if (contents?.hasRealTime === false)
     notes.push('The file does not say when all of its operations began, so there is no timeline.')
-  return { ...result, findings, contents, orders, notes }
+  return { ...result, findings, contents, orders, damages, notes }
 }

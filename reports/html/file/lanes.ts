@@ -10,7 +10,7 @@ import { BAND_COLOURS } from '../lanes.ts'
 import type { Markup } from '../markup.ts'
 import { liveTimeline, type WitnessName } from '../timeline/controls.ts'
 import { orderRows, packFitting, shortName, type TimelineRows, witnessRow } from '../timeline/pack.ts'
-import type { DrawnOperation, FileFault, FileFinding, FileOrder } from './drawn-file.ts'
+import type { DrawnOperation, FileDamage, FileFault, FileFinding, FileOrder } from './drawn-file.ts'
 
 const EVENT_NS = 1000
 
@@ -19,9 +19,10 @@ type Drawn = {
   readonly faults: readonly FileFault[]
   readonly findings: readonly FileFinding[]
   readonly orders: readonly FileOrder[]
+  readonly damages: readonly FileDamage[]
 }
 
-export function fileLanes({ operations, faults, findings, orders }: Drawn): Markup {
+export function fileLanes({ operations, faults, findings, orders, damages }: Drawn): Markup {
   const witnessed = findings.filter((finding) => finding.operations.length > 0)
   const ranked = rankedOperations(operations, witnessed)
   const indexOf = new Map(operations.map((operation, index) => [operation, index]))
@@ -40,12 +41,15 @@ export function fileLanes({ operations, faults, findings, orders }: Drawn): Mark
       const own = finding.operations.map(index).sort((a, b) => a - b)
       return witnessRow({ key: keyOf(finding), sentence: finding.sentence }, own, rowOf)
     })
-    return { ...columnsOf(kept, axis), orders: orderRows(keyOrders, rowOf), witnesses, lines: [], events: axis.names }
+    const rowsOf = (damage: FileDamage) => damage.operations.flatMap((each) => rowOf.get(index(each)) ?? [])
+    const damaged = Object.fromEntries(damages.map((damage) => [damage.kind, rowsOf(damage)]))
+    const marks = { damaged, orders: orderRows(keyOrders, rowOf), witnesses }
+    return { ...columnsOf(kept, axis), ...marks, lines: [], events: axis.names }
   })
   const anomalies = witnessed.map((finding) => witnessName(finding, findings.indexOf(finding)))
   const hasOrder = orders.some(({ operations: own, failed }) => own.length > 0 || failed !== undefined)
   const data = dataOf(axis, faults, witnessed, operations[0]?.process !== undefined)
-  return liveTimeline(data, { packed, held, total: ranked.length, anomalies, hasOrder, lines: 'none' })
+  return liveTimeline(data, { packed, held, total: ranked.length, anomalies, damages, hasOrder, lines: 'none' })
 }
 
 /** Identifies a finding for links to the timeline. Its position `nth` tells apart findings with the same title. */

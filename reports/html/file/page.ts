@@ -66,12 +66,15 @@ export function filePage(file: DrawnFile): string {
   })
 }
 
-function timelineCard({ verdict, contents, findings, orders }: DrawnFile, faults: readonly FileFault[]): Content {
+function timelineCard(
+  { verdict, contents, findings, orders, damages }: DrawnFile,
+  faults: readonly FileFault[],
+): Content {
   if (contents?.hasRealTime !== true || contents.operations.length === 0) return undefined
   // A valid history may have anomalies that the checked guarantee allows. The timeline does not mark those.
   const marked = verdict === 'valid' ? [] : findings.slice(0, MOST_FINDINGS)
   return card('run', 'Timeline', [
-    fileLanes({ operations: contents.operations, faults, findings: marked, orders }),
+    fileLanes({ operations: contents.operations, faults, findings: marked, orders, damages }),
     faults.length < contents.faults.length && note('Only the faults that the table of faults lists are drawn.'),
     html`<div class="still">${STILL_NOTE}</div>`,
   ])

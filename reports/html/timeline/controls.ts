@@ -122,7 +122,7 @@ function inspector({ lines: source }: PackedTimeline): Markup {
   return html`<div class="inspector">${parts}</div>`
 }
 
-function lanesKey({ leaders, witnesses }: ChartData, { hasOrder, damages = [] }: PackedTimeline): Markup {
+function lanesKey({ leaders, witnesses }: ChartData, { hasOrder, damages }: PackedTimeline): Markup {
   const point = html`<path class="line middle" d="M0 6H22"/><circle class="point" cx="11" cy="6" r="3"/>`
   const isAsked = leaders.some(({ spans }) => spans.some(({ term }) => term === undefined))
   return legend([

@@ -10,7 +10,7 @@ import type { Json } from '../../../harness/core/json.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { Anomaly, DamagedOperations } from '../../../harness/core/verdict.ts'
 import { clientOf, type Windows, windowsOf } from '../../../harness/core/windows.ts'
-import type { NamedDamage } from '../../damage.ts'
+import type { DamageLabel, NamedDamage } from '../../damage.ts'
 import { findingsOf } from '../../findings.ts'
 import { value } from '../../format.ts'
 import type { RunLog } from '../../log-window.ts'
@@ -70,7 +70,7 @@ export type PackedTimeline = {
   readonly total: number
   /** The anomalies that the timeline can highlight, in the same order as in the packed data. */
   readonly anomalies: readonly Pick<Anomaly, 'name' | 'key' | 'ops'>[]
-  readonly damages?: readonly NamedDamage[]
+  readonly damages: readonly DamageLabel[]
   readonly hasOrder: boolean
   readonly hasWindows?: boolean
   /** The source of the lines: the logs of real nodes, whole or in part, or what simulated nodes did. */

@@ -80,7 +80,7 @@ describe('the page of ordeal check --report', () => {
       expect(words).toContain('Summary Timeline Faults')
       const { said, faults } = await timelineOf(page)
       expect(said[2]).toMatch(
-        /^read → 1 Process 2\. Invoked at line 7, completed at line 10\. No legal .* state 2\. It is/,
+        /^read → 1 Process 2\. Invoked at line 7, completed at line 10\. .* a stale read\. No legal .* state 2\. It is/,
       )
       expect(faults).toEqual([['line 1', 'line 8']])
       expect(words).toContain('Nemesis start-partition &quot;cut-n1&quot; at line 1, until stop-partition at line 8.')
@@ -191,6 +191,21 @@ describe('the page of ordeal check --report', () => {
     expect(words).toContain('lines 1 to 2, process 0 add 1 → ok lines 3 to 4, process 1 read → []')
     const { all, witnesses } = await timelineOf(page)
     expect(witnesses[0].operations).toEqual(all)
+    expect(all.map(({ damages }) => damages)).toEqual([['lost'], []])
+    expect(words).toContain('1 lost write')
+  })
+
+  it('marks the lost records of a log', async () => {
+    const sends = [1, 2, 3].flatMap((value): Row[] => [
+      [0, 'invoke', 'send', [['send', 0, value]]],
+      [0, 'ok', 'send', [['send', 0, [value - 1, value]]]],
+    ])
+    const polls: Row[] = [
+      [1, 'invoke', 'poll', [['poll']]],
+      [1, 'ok', 'poll', [['poll', { 0: [[2, 3]] }]]],
+    ]
+    const { all } = await timelineOf((await checked(FORMATS.json([...sends, ...polls]))).page)
+    expect(all.map(({ damages }) => damages)).toEqual([['lost'], ['lost'], [], []])
   })
 
   const skew = (read, written) => [
