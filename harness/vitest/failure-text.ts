@@ -7,7 +7,7 @@ import { againCommand, expectationText, runFacts, VERDICT_SYMBOL } from '../../r
 import { LOG_LINES } from '../../reports/server-log.ts'
 import { conditionRows } from '../../reports/service-conditions.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
-import { totalsText } from '../../reports/total-sentences.ts'
+import { damagesOf, totalsText } from '../../reports/total-sentences.ts'
 import { visibleLine } from '../../reports/visible.ts'
 import type { History } from '../core/history/history.ts'
 import { withArticle } from '../core/plan/text.ts'
@@ -22,10 +22,11 @@ export function scenarioText(record: RunRecord, history: History, folder: string
   const wanted = expected === undefined ? '' : `, but expected ${expected}`
   const finding = leadFinding(record)
   const facts = runFacts(record).join(' · ')
+  const totals = totalsText(totalsOf(record), damagesOf(record))
   return [
     visibleLine(`${headline(record)}${wanted}  ${finding?.sentence ?? facts}`),
     ...(finding === undefined ? [] : [visibleLine(facts)]),
-    `Totals: ${totalsText(totalsOf(record))}`,
+    ...(totals === '' ? [] : [`Totals: ${totals}`]),
     ...whatBroke(record, history),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
     ...(record.notChecked ?? []).map((text) => visibleLine(`not checked: ${text}`)),

@@ -35,10 +35,10 @@ export function outageSentences(record: RunRecord, history: History): Content {
   const { text, isWarning, outage } = line
   const faults = outage && ` ${outageFaultsSentence(record, outage)}`
   const error = isWarning && outage && outageError(record, history, outage)
-  const answer = error && html` Its commonest error was <strong>“${clipped(error, 200)}”</strong>.`
+  const answer = error && html` The commonest error was <strong>“${clipped(error, 200)}”</strong>.`
   const title = isWarning ? 'Warning, a long outage' : outage ? 'Longest outage' : 'Outages'
   const notes = outageNotes(record).map((each) => ` ${asSentence(clipped(each, 300))}`)
-  return html`<p class="outage${isWarning && ' long'}"><b>${title}:</b> ${clipped(text, 400)}.${answer}${faults}${notes}</p>`
+  return html`<p class="outage${isWarning && ' long'}"><b>${title}:</b> ${clipped(text, 400)}.${faults}${answer}${notes}</p>`
 }
 
 export function outageFigure(record: RunRecord, history: History, colour: BandColour): Content {

@@ -63,7 +63,9 @@ describe('the result’s line on outages', () => {
     const lastTry = [7050, 10, 'fail', { error: { code: 'UNAVAILABLE', message: 'no leader' } }]
     const history = timedHistory([...down(full), lastTry])
     const record = { ...judge(scenario, history, [], { conditions: conditionsOf() }), faults: [fault] }
-    expect(outageSentences(record, history).text).toContain(`“database space exceeded”</strong>. ${sentence}`)
+    expect(outageSentences(record, history).text).toContain(
+      `${sentence} The commonest error was <strong>“database space exceeded”`,
+    )
   })
 
   it('says for how long a limit was suspended, and does not deny a majority that is in doubt', () => {
