@@ -16,7 +16,11 @@ export type LineTrial = {
   readonly isAfterHeal: boolean
 }
 
-export type SeenLine = LineKind & { readonly isAfterHeal: boolean }
+export type SeenLine = LineKind & {
+  readonly isAfterHeal: boolean
+  /** True if the provoking fault had restarted the node that logged the line. */
+  readonly isAfterRestart?: boolean
+}
 
 export type TrialOutcome = {
   /** The line at which the fault was confirmed. It is absent after a miss. */
@@ -52,6 +56,8 @@ type Entry = LineKind & {
   lines: number
   leaderChanges: number
   hasServed: boolean
+  /** True as long as only restarted nodes have logged this kind. */
+  isOfStart: boolean
 }
 
 export class LineBook {
@@ -86,6 +92,7 @@ export class LineBook {
       const entry = this.#entries.get(name) ?? this.#add(ofKind[0] as SeenLine)
       if (entry === undefined) continue
       entry.lines += ofKind.length
+      entry.isOfStart &&= ofKind.every(({ isAfterRestart }) => isAfterRestart)
       const occasion = entry.occasions.get(provoker) ?? { provoker, times: 0, afterHeal: 0 }
       entry.occasions.set(provoker, occasion)
       occasion.times += 1
@@ -146,6 +153,7 @@ export class LineBook {
       lines: 0,
       leaderChanges: 0,
       hasServed: false,
+      isOfStart: true,
     }
     this.#entries.set(name, entry)
     return entry
@@ -157,15 +165,20 @@ export class LineBook {
 
   /**
    * Of the kinds that have had fewer than `wanted` hits in each round, returns the one that was tried least often. The rarest lines are
-   * mostly errors that came by chance, so those that come whenever they are provoked go first.
+   * mostly errors that came by chance, so those that come whenever they are provoked go first. The lines of a start go last, since a
+   * server may log a hundred settings before it runs a second thread.
    */
   #firstDue(entries: readonly Entry[], pass: Pass, wanted: number): Entry | undefined {
     const triesOf = ({ tallies }: Entry) => tallies[pass].hits + tallies[pass].misses
     const isDue = ({ tallies: { [pass]: tally } }: Entry) =>
       tally.hits < wanted * this.#round && tally.misses < MISSES_MAX[pass] * this.#round
-    const rankOf = (entry: Entry) =>
-      entry.isDeclared ? 0 : this.#chanceOf(this.#occasionOf(entry, 0)) > RELIABLE ? 1 : 2
-    return entries.filter(isDue).sort((a, b) => triesOf(a) - triesOf(b) || rankOf(a) - rankOf(b))[0]
+    return entries.filter(isDue).sort((a, b) => triesOf(a) - triesOf(b) || this.#rankOf(a) - this.#rankOf(b))[0]
+  }
+
+  #rankOf(entry: Entry): number {
+    if (entry.isDeclared) return 0
+    if (entry.isOfStart) return 3
+    return this.#chanceOf(this.#occasionOf(entry, 0)) > RELIABLE ? 1 : 2
   }
 
   #trialOf(entry: Entry, pass: Pass): LineTrial {

@@ -68,6 +68,7 @@ export class LineSweep {
   #isAfterHeal = false
   /** The nodes that the current provocation has hit. */
   #victims: readonly string[] = []
+  #areVictimsKilled = false
   /** Counts what nodes did that no provoking fault had hit: the lines that they logged, and their holds, by whether they still served. */
   readonly #ofOthers = { lines: 0, idleHolds: 0, stallingHolds: 0 }
 
@@ -140,8 +141,9 @@ export class LineSweep {
   #noteLine(node: string, text: string): void {
     const kind = this.#doing !== undefined && this.#lines.length < LINES_KEPT && kindOfLine(hideSecrets(text))
     if (!kind) return
-    this.#lines.push({ ...kind, isAfterHeal: this.#isAfterHeal })
-    if (!this.#victims.includes(node)) this.#ofOthers.lines += 1
+    const isVictim = this.#victims.includes(node)
+    this.#lines.push({ ...kind, isAfterHeal: this.#isAfterHeal, isAfterRestart: isVictim && this.#areVictimsKilled })
+    if (!isVictim) this.#ofOthers.lines += 1
   }
 
   *#learn(): Task {
@@ -221,6 +223,7 @@ export class LineSweep {
   *#inject({ family, victim }: NonNullable<Provoker['fault']>): Task {
     const { injected } = this.#parts.stage.faults
     const earlier = injected.length
+    this.#areVictimsKilled = family === 'kill'
     this.#victims = yield* this.#step({ do: 'fault', family, nodes: VICTIMS[victim], parameters: {} })
     const fault = injected.slice(earlier).find(({ held }) => held === undefined)
     if (fault !== undefined) this.provoking.set(fault.label.fault, VICTIMS[victim])

@@ -55,6 +55,13 @@ describe('the order of trials', () => {
     expect(round(book)).toEqual(['hold won', 'hold reset'])
   })
 
+  it('tries the lines that only restarted nodes log after all others', () => {
+    const book = bookOf(['voted 1', 'voted 2', 'voted 3'], { mayKill: false })
+    const ofStart = seen(['port', 'voted 4']).map((line) => ({ ...line, isAfterRestart: true }))
+    for (const _ of [1, 2]) book.learn(RESTART, ofStart)
+    expect(round(book)).toEqual(['hold voted', 'hold port'])
+  })
+
   it('returns to a line whose hold changed the leader, even while other kinds are untried', () => {
     const book = bookOf(['won', ...['aa', 'bb', 'bb', 'cc', 'cc', 'cc', 'aa', 'bb', 'cc']], { mayKill: false })
     const trials = round(book, (line) => ({ line, hasChangedLeader: line === 'won' }))

@@ -131,7 +131,8 @@ describe('--nemesis log-points', () => {
       { name: 'started up', cause: 'restart', holds: 1, kills: 1, leaderChanges: 0 },
       { name: 'voted in term', kills: 1 },
     ])
-    expect(atLines[0].did).toBe('hold won the election')
+    const order = [...new Set(atLines.map(({ did }) => did))].slice(0, 3)
+    expect(order).toEqual(['hold won the election', 'hold voted in term', 'hold started up'])
     expect(atLines.slice(-3).map(({ did }) => did.split(' ')[0])).toEqual(['kill', 'kill', 'kill'])
     expect(atLines.flatMap(({ beside }) => beside)).toEqual([])
   })
