@@ -54,7 +54,7 @@ export async function prepareTest(app: App, support: ServiceSupport, hosts: read
     signal,
     patienceMs: scenario.recoveryMs ?? support.patienceMs,
     forbidsDuplicates: each === 'exactly-once',
-    ignoredSettings: support.ignored?.(scenario.settings) ?? [],
+    ignoredSettings: support.ignored?.(scenario) ?? [],
     start: { consumers: app.instances.length, timeMs: 0 },
   }
 }

@@ -2,8 +2,8 @@
 
 import type { HeldRequests } from '../core/faults/requests.ts'
 import type { Habit, ServiceMistake } from '../core/results/service.ts'
+import type { Scenario } from '../core/scenario.ts'
 import type { ServerAddress } from '../core/server-address.ts'
-import type { Settings } from './options.ts'
 
 export type ServiceSupport = {
   /** The settings that such a test needs, unless the user chooses others. */
@@ -25,14 +25,14 @@ export type ServiceSupport = {
   /** Returns what an instance's command can use, such as `brokers`. The first address is the one that it should prefer. */
   placeholders(addresses: readonly ServerAddress[]): { readonly [name: string]: string }
   /** Returns the settings of this run that reach only ordeal's own clients. */
-  ignored?(settings: Settings): readonly IgnoredSetting[]
+  ignored?(scenario: Pick<Scenario, 'settings' | 'configuration'>): readonly IgnoredSetting[]
   /** Throws UsageError unless `--from` or `--to` can have this value. */
   checkPlace(option: string, place: string): void
   /** Prepares the brokers at these hosts. Without `to`, the results do not pass through them. */
   connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker>
 }
 
-/** `text` is NAME=VALUE. With the setting, the broker may keep inputs that the service rejects, or drop messages that it otherwise keeps. */
+/** `text` is NAME=VALUE, or an option. With the setting, the broker may keep inputs that the service rejects, or drop messages that it otherwise keeps. */
 export type IgnoredSetting = { readonly text: string; readonly effect: 'keeps' | 'drops' | 'none' }
 
 export type Message = {

@@ -72,8 +72,21 @@ it.each([
     ['dead-letter=on keeps', 'queue.x-message-ttl=5 none'],
   ],
 ])('knows what the settings %j of a queue could have changed', async (set, expected) => {
-  const { settings } = await scenarioOf({ system: 'rabbitmq', set })
-  expect(ignoredSettings(settings).map(({ text, effect }) => `${text} ${effect}`)).toEqual(expected)
+  const scenario = await scenarioOf({ system: 'rabbitmq', set })
+  expect(ignoredSettings(scenario).map(({ text, effect }) => `${text} ${effect}`)).toEqual(expected)
+})
+
+it.each([
+  [{}, 'none'],
+  [{ 'dead-letter-exchange': '', 'dead-letter-routing-key': 'orders.dead' }, 'keeps'],
+  [{ 'dead-letter-exchange': 'dead' }, 'keeps'],
+])('knows what a file of queues with the policy %j could have changed', async (definition, effect) => {
+  const file = join(temporaryFolder(), 'definitions.json')
+  const queues = [{ name: 'orders', durable: true, arguments: { 'x-queue-type': 'quorum' } }]
+  writeFileSync(file, JSON.stringify({ queues, policies: [{ name: 'p', pattern: '^orders$', definition }] }))
+  const ignored = ignoredSettings(await scenarioOf({ system: 'rabbitmq', queueConfig: [file] }))
+  expect(ignored[0]).toEqual({ text: '--queue-config', effect })
+  expect(ignored.map((each) => each.effect)).not.toContain('drops')
 })
 
 it.each([
