@@ -53,5 +53,5 @@ function keysOf({ anomalies }: CheckResult): readonly (string | undefined)[] {
 function finding(found: readonly RecheckFinding[]): (anomaly: Anomaly) => boolean {
   const nameOf = ({ name, key }: RecheckFinding) => JSON.stringify([name, key ?? null])
   const names = new Set(found.map(nameOf))
-  return (anomaly) => names.has(nameOf(anomaly))
+  return (anomaly) => names.has(nameOf({ ...anomaly, name: anomaly.restates ?? anomaly.name }))
 }

@@ -5,8 +5,7 @@
 
 import { EVENTUALLY } from '../harness/core/eventually.ts'
 import { fieldsIn } from '../harness/core/json.ts'
-import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
-import { checksFailingWith, consequencesOfLoss } from '../harness/core/results/lead-anomaly.ts'
+import { byRank, checksFailingWith, consequencesOfLoss, namingAnomaly } from '../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted } from './format.ts'
 import { type DistinctAnomaly, distinctAnomalies } from './run-sentences.ts'
@@ -25,14 +24,17 @@ export type AnomalyGroup = {
 
 /** Returns the findings of a run, the most severe first. */
 export function findingsOf(record: RunRecord): readonly AnomalyGroup[] {
-  const all = distinctAnomalies(record).toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
+  const all = distinctAnomalies(record).toSorted((a, b) => byRank(a.anomaly, b.anomaly))
   const asserted = all.filter(({ anomaly }) => anomaly.assertion !== undefined)
   const seen = all.filter((each) => each.anomaly.whiteBox !== true && !asserted.includes(each))
   const following = checksFailingWith(all.map(({ anomaly }) => anomaly.name))
   const follows = ({ checkers }: DistinctAnomaly) => Number(checkers.every((checker) => following.includes(checker)))
   const inside = all.filter(({ anomaly }) => anomaly.whiteBox === true).sort((a, b) => follows(a) - follows(b))
-  // If no client saw an anomaly, the first anomaly seen inside the nodes becomes the lead.
-  let rest = [...(seen.length > 0 ? seen : inside.splice(0, 1)), ...asserted]
+  // An anomaly that was seen inside the nodes leads only if no client saw the one that names the run.
+  const name = namingAnomaly(record.results)?.name
+  const isNamed = ({ anomaly }: DistinctAnomaly) => anomaly.name === name
+  const naming = seen.some(isNamed) ? -1 : inside.findIndex(isNamed)
+  let rest = [...(naming < 0 ? [] : inside.splice(naming, 1)), ...seen, ...asserted]
   const ofLoss = consequencesOfLoss(record.results)
   const findings: AnomalyGroup[] = []
   for (let [lead] = rest; lead !== undefined; [lead] = rest) {

@@ -1,9 +1,7 @@
 /** Collects and counts the attempts of one variant (form) of a directed scenario. */
 
 import { FINDING_CODES } from '../harness/core/doubts/doubt.ts'
-import { expectedText } from '../harness/core/option-values.ts'
-import { ANOMALY_GROUPS } from '../harness/core/results/anomaly-groups.ts'
-import { expectableIn, isExpected } from '../harness/core/results/expectation.ts'
+import { comparisonText, expectableIn, isExpected } from '../harness/core/results/expectation.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
@@ -108,9 +106,7 @@ export type Compared = { readonly isMet: boolean; readonly sentence: string }
 export function comparedWith(expected: Expectation, forms: readonly FormAttempts[]): Compared {
   const { verdict, kinds } = foundIn(forms)
   const isMet = isExpected(expected, verdict, kinds)
-  const names = kinds.filter((kind) => !ANOMALY_GROUPS.has(kind))
-  const found = `the verdict is ${verdict}${names.length === 0 ? '' : ` (${names.join(', ')})`}`
-  return { isMet, sentence: `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.` }
+  return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }
 
 export type AttemptCounts = {

@@ -6,8 +6,8 @@
 import type { Doubt } from '../harness/core/doubts/doubt.ts'
 import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { fieldsIn } from '../harness/core/json.ts'
-import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
-import { checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
+import { headlineOf } from '../harness/core/results/anomaly-kinds.ts'
+import { byRank, checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
 import { chosenSettings } from './declared.ts'
 import { findingsIn } from './doubt-sentences.ts'
@@ -60,7 +60,7 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
       .map(fieldsIn)
       .filter(({ isMonitor, checker }) => isMonitor !== true && !following.includes(text(checker))),
   )
-  const [worst] = (leading.length > 0 ? leading : anomalies).toSorted((a, b) => severityOf(a) - severityOf(b))
+  const [worst] = leading.length > 0 ? leading : anomalies
   const reasons = [
     findingsIn({ results: [{ verdict, doubts: list(rest['doubts']).map(fieldsIn) as Doubt[] }] })[0]?.sentence,
     ...list(rest['reasons']),
@@ -87,7 +87,7 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
     workload: isScript ? `${text(run['scenario'])}:${text(run['form'])}` : text(run['workload']),
     nemeses: isScript ? 'by a script' : nemesesOf(run),
     found: found.filter((part) => part !== '').join(': '),
-    anomalies: anomalies.slice(0, 6).join(', '),
+    anomalies: [...new Set([...leading, ...anomalies])].slice(0, 6).join(', '),
     compared: [
       chosenSettings(
         {
@@ -125,10 +125,10 @@ function systemOf({ system, version }: Fields): string {
 }
 
 function anomalyNames(results: unknown): readonly string[] {
-  const names = list(results).flatMap((result) =>
-    list(fieldsIn(result)['anomalies']).map((anomaly) => text(fieldsIn(anomaly)['name'])),
-  )
-  return [...new Set(names)].filter((name) => name !== '')
+  const all = list(results)
+    .flatMap((result) => list(fieldsIn(result)['anomalies']).map(fieldsIn))
+    .map(({ name, wasHidden }) => ({ name: text(name), ...(wasHidden === true && { wasHidden }) }))
+  return [...new Set(all.sort(byRank).map(({ name }) => name))].filter((name) => name !== '')
 }
 
 function headlineIn(results: unknown, name: string): string {

@@ -10,6 +10,7 @@
  */
 
 import { doubting, doubtsOf, isFinding } from '../harness/core/doubts/doubt.ts'
+import { byRank, namingAnomaly } from '../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
 import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
@@ -18,7 +19,7 @@ import { findingLines, findingsIn, otherReasons, remediesFor } from './doubt-sen
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
 import { hasFaults, isWorthShrinking } from './plan-steps.ts'
-import { expectationText, shrinkCommand } from './run-sentences.ts'
+import { expectationText, shrinkCommand, unmetText } from './run-sentences.ts'
 import { LOG_LINES } from './server-log.ts'
 import { conditionRows } from './service-conditions.ts'
 import { serviceCause } from './service-steps.ts'
@@ -105,12 +106,16 @@ function timestamp({ startedAt }: RunRecord): string {
 function casesOf(record: RunRecord): readonly JunitCase[] {
   const hasFinding = (result: CheckResult): number =>
     Number(result.doubts?.some(isFinding) === true && record.verdict === 'unknown')
-  const cases = record.results.toSorted((a, b) => hasFinding(b) - hasFinding(a)).map((result) => caseOf(result, record))
-  const expected = expectationText(record)
-  if (expected !== undefined && record.expectationMet === false) {
-    const message = `expected ${expected}, but the verdict is ${record.verdict}`
+  const naming = namingAnomaly(record.results)
+  // CI systems show failures in the order of the file, so the one that names the run comes first.
+  const comesFirst = (result: CheckResult): number =>
+    hasFinding(result) + Number(naming !== undefined && result.anomalies.includes(naming))
+  const cases = record.results
+    .toSorted((a, b) => comesFirst(b) - comesFirst(a))
+    .map((result) => caseOf({ ...result, anomalies: result.anomalies.toSorted(byRank) }, record))
+  const message = unmetText(record)
+  if (message !== undefined)
     return [...cases, { name: 'expectation', result: 'failure', type: 'expectation', message, text: record.replay }]
-  }
   return [...cases, ...runCase(record)]
 }
 

@@ -4,6 +4,7 @@ import { expectedText } from '../harness/core/option-values.ts'
 import { isOwnCode } from '../harness/core/own-code.ts'
 import { quoted } from '../harness/core/replay-command.ts'
 import { ASSERTIONS } from '../harness/core/results/assertion.ts'
+import { comparisonText, foundNames } from '../harness/core/results/expectation.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import {
   LENGTH_CHECKER,
@@ -50,7 +51,8 @@ export function runFacts(record: RunRecord): readonly string[] {
  * stores all options.
  */
 export function againCommand({ replay }: Pick<RunRecord, 'replay'>, folder: string | undefined): string {
-  return folder === undefined || !replay.startsWith('ordeal run ') ? replay : `ordeal run ${quoted(folder)}`
+  const [start] = /^ordeal (?:run|replay) /.exec(replay) ?? []
+  return folder === undefined || start === undefined ? replay : start + quoted(folder)
 }
 
 export function shrinkCommand(folder: string | undefined): string {
@@ -137,6 +139,18 @@ export function effortText({ effort, isLeaderInferred }: RunRecord): string | un
  */
 export function expectationText({ scenario: { expect } }: RunRecord): string | undefined {
   return expect && expectedText(expect)
+}
+
+/** Lists the names that a run found in place of the expected one. The text is empty if it found nothing, or met its `--expect`. */
+export function foundInstead(record: RunRecord): string {
+  return record.expectationMet === false && record.verdict !== 'valid' ? listed([...new Set(foundNames(record))]) : ''
+}
+
+/** Says what an unmet `--expect` asked for, and what was found instead. */
+export function unmetText(record: RunRecord): string | undefined {
+  const { expect } = record.scenario
+  if (expect === undefined || record.expectationMet !== false) return undefined
+  return comparisonText(expect, record.verdict, foundNames(record))
 }
 
 /**

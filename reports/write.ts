@@ -72,14 +72,20 @@ export function writeReports(
 
 /**
  * Writes the record, the JUnit file and the page of an attempt of a directed scenario, and returns the reports that could not be
- * written.
+ * written. `command` has the words that start ordeal in the user's shell.
  */
-export function writeScriptReports(directory: string, record: ScriptRecord, history: History): readonly FailedReport[] {
+export function writeScriptReports(
+  directory: string,
+  record: ScriptRecord,
+  history: History,
+  command = 'ordeal',
+): readonly FailedReport[] {
+  const pasteable = { ...record, replay: record.replay.replace(/^ordeal(?= )/, () => command) }
   return [
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
     ...written(directory, 'junit.xml', () => tryJunit(record)),
     ...written(directory, 'report.html', () =>
-      scriptReport(record, history, readStepLogs(directory, record), readPlanSources(directory, record)),
+      scriptReport(pasteable, history, readStepLogs(directory, record), readPlanSources(directory, record)),
     ),
   ]
 }

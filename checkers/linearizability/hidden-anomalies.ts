@@ -62,8 +62,9 @@ export function hiddenInRegisters(
   return { anomalies: [...losses, ...others], doubt }
 }
 
-function lossesOf(
-  { history, historyModel }: Search,
+/** Returns the lost writes of these keys. It needs no search, so every invalid run can afford it. */
+export function lossesOf(
+  { history, historyModel }: Pick<Search, 'history' | 'historyModel'>,
   keys: readonly KeyHistory[],
   final: number,
 ): readonly KnownAnomaly[] {

@@ -25,9 +25,10 @@ import { subject } from './anomalies/sentences.ts'
 import { LINEARIZABILITY_ANOMALIES } from './declared.ts'
 import { explain } from './explain.ts'
 import { explainObject, namedInObject, plainCollection, withoutNamedElements } from './explain-object.ts'
-import { hiddenInRegisters } from './hidden-anomalies.ts'
+import { hiddenInRegisters, lossesOf } from './hidden-anomalies.ts'
 import { type HistoryModel, isOfRegister, type KeyHistory } from './history-model.ts'
 import { findModel, MODEL_NAMES } from './models/index.ts'
+import { versionedRegisterModel } from './models/versioned-register.ts'
 import { budgetAfterLoss, hasMissedWrite, withoutSearch } from './proven-loss.ts'
 import { confirmsLoss, lostElements } from './recheck-loss.ts'
 import { splitHistory } from './split-history.ts'
@@ -148,6 +149,22 @@ function violationsIn(outcomes: readonly KeyOutcome[]): readonly Violated[] {
   return outcomes.flatMap(({ keyHistory, outcome }) =>
     outcome.type === 'violation' ? [{ keyHistory, violation: outcome }] : [],
   )
+}
+
+/** Returns a lost write behind the first violations of a register's keys. For a set or a list, `check` names a loss first anyway. */
+export function hiddenLoss(history: History, run: RunFacts): KnownAnomaly | undefined {
+  const historyModel = findModel(run.model)
+  if (historyModel === undefined || !isOfRegister(historyModel)) return undefined
+  const final = conclusiveReadsFrom(history, run)
+  // Revisions prove a loss in one pass over the whole history, which needs no keys.
+  const isVersioned = historyModel === versionedRegisterModel
+  for (const part of isVersioned ? [history] : partsOf(history)) {
+    const split = isVersioned ? undefined : splitHistory(part, historyModel, outsideModelOf(run))
+    const keys = split?.type === 'keys' ? split.keys.map((keyHistory) => withoutUnseen(keyHistory, historyModel)) : []
+    const [loss] = lossesOf({ history, historyModel }, keys, final)
+    if (loss !== undefined) return loss
+  }
+  return run.hasOneLog ? lossAcrossKeys(history).find(({ name }) => name === 'lost-write') : undefined
 }
 
 function findHidden(history: History, run: RunFacts): HiddenAnomalies {

@@ -37,6 +37,7 @@ import {
   ODDITY_NAMES,
   type Oddity,
   type OddityName,
+  restatedLoss,
 } from './oddity.ts'
 import { pollOrder, sendOrder } from './order.ts'
 import { recheckLog } from './recheck.ts'
@@ -89,9 +90,9 @@ function judgedPlain(history: History, run: RunFacts, finalPhase: number): Check
 }
 
 function resultOf(history: History, { logs, figures, doubt }: JudgedSteps, names: readonly OddityName[]): CheckResult {
-  const anomalies = logs
-    .flatMap(findingsOf)
-    .map(({ invocations, ...finding }): KnownAnomaly => ({ ...finding, ops: opsOf(history, invocations) }))
+  const anomalies = [...restatedLoss(logs), ...logs.flatMap(findingsOf)].map(
+    ({ invocations, ...finding }): KnownAnomaly => ({ ...finding, ops: opsOf(history, invocations) }),
+  )
   const count = (name: string) =>
     logs.reduce((sum, { oddities }) => sum + oddities.filter((oddity) => oddity.name === name).length, 0)
   const { lost, undecided: unread, duplicated } = totalDamage(logs)

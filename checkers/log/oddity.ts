@@ -53,7 +53,11 @@ export type JudgedLog = {
   readonly oddities: readonly Oddity[]
   readonly damage?: LogDamage
 }
-export type LogFinding = Omit<Oddity, 'description'> & { readonly sentence: string; readonly key?: string }
+export type LogFinding = Omit<Oddity, 'description'> & {
+  readonly sentence: string
+  readonly key?: string
+  readonly restates?: string
+}
 
 /** At most this many anomalies of each kind are reported for one log. All of them are counted. */
 const REPORTED_MAX = 3
@@ -72,6 +76,25 @@ export function findingsOf({ name: key, oddities }: JudgedLog): readonly LogFind
         ...(key === undefined ? {} : { key }),
       })),
   )
+}
+
+/**
+ * A record that consumers saw before it was lost shows only as inconsistent offsets. If the logs have no other loss, this
+ * restates one such finding as a lost write, so that a run which counts a loss also reports one.
+ */
+export function restatedLoss(logs: readonly JudgedLog[]): readonly LogFinding[] {
+  if (logs.some(({ oddities }) => oddities.some(({ name }) => name === 'lost-write'))) return []
+  for (const log of logs) {
+    const lost = new Set(log.damage?.lost)
+    const oddities = log.oddities.filter(
+      ({ name, invocations }) => name === 'inconsistent-offsets' && invocations.some((each) => lost.has(each)),
+    )
+    const [finding] = findingsOf({ ...log, oddities })
+    if (finding === undefined) continue
+    const sentence = `${finding.sentence}. An acknowledged record is gone from that offset, and the final polls do not show it`
+    return [{ ...finding, name: 'lost-write', restates: finding.name, sentence }]
+  }
+  return []
 }
 
 export function figuresOf(logs: readonly LogValues[]) {

@@ -11,8 +11,10 @@ export type Anomaly = {
   readonly name: string
   /** The anomaly's original name, if further evidence, such as the final reads or the nodes' logs, has led to a more specific one. */
   readonly formerName?: string
-  /** If set, a suite found the anomaly behind another one, so the run's own report lacks it. */
+  /** If set, the checker had stopped at another anomaly, and a further search found this one. */
   readonly wasHidden?: true
+  /** If set, this lost write has the same witness as an anomaly of that name, and a suite that accepts that one accepts it too. */
+  readonly restates?: string
   /** A self-contained sentence that describes the anomaly and names the key, values and processes. */
   readonly sentence: string
   /**

@@ -1,8 +1,13 @@
 /** Chooses the checkers of a run, and the reader of its system's Raft logs. */
+import { withExpectedAnomaly, withHiddenLoss } from '../../checkers/compose.ts'
+import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { type Budget, DEFAULT_BUDGET, type RunFacts, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
 import type { Workload } from '../contracts/workload.ts'
+import { shownHistory } from '../core/history/before-closing.ts'
+import type { History } from '../core/history/history.ts'
 import type { Scenario } from '../core/scenario.ts'
+import type { CheckResult } from '../core/verdict.ts'
 import { chosenCheckers } from '../run/judge/run-facts.ts'
 import type { EvidenceReader } from '../run/store/evidence.ts'
 import { readRaftLog } from '../run/store/raft-log.ts'
@@ -17,6 +22,20 @@ export function checkersOf(workload: Workload, facts: RunFacts): readonly string
   const checkers = [...new Set([...own, ...(maxOutageMs === undefined ? [] : ['availability'])])]
   if (inside === undefined || (inside.logs?.size === 0 && inside.problem === undefined)) return checkers
   return [...checkers, ...(inside.logs === undefined ? WHITE_BOX_CHECKERS : [BROKER_CHECKER])]
+}
+
+/** Runs the named checkers. If they stop at a violation, it looks behind that for a loss, and for the anomaly that is expected. */
+export function checkRun(
+  names: readonly string[],
+  whole: History,
+  facts: RunFacts,
+  budget: Budget,
+  { expect }: Pick<Scenario, 'expect'>,
+): readonly CheckResult[] {
+  const results = composeWithClosing(names, whole, facts, budget)
+  if (results.every(({ verdict }) => verdict !== 'invalid')) return results
+  const history = shownHistory(whole, results)
+  return withExpectedAnomaly(withHiddenLoss(results, history, facts), history, facts, expect?.anomaly)
 }
 
 export function budgetOf({ searchSteps, searchBytes }: Scenario): Budget {

@@ -1,6 +1,5 @@
 /** The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`. */
 import { rmSync } from 'node:fs'
-import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { withService } from '../app/with-service.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
@@ -35,7 +34,7 @@ import { keepPlanDigest } from '../scenario/prepare-stored-run.ts'
 import { LOG_SCHEMA } from '../workloads/log-schema.ts'
 import { retiring } from '../workloads/retiring.ts'
 import { beginClientCheck } from './check-new-client.ts'
-import { budgetOf, checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { budgetOf, checkersOf, checkRun, raftLogOf } from './checkers-of-run.ts'
 import { ClientObserver } from './clients/client-observer.ts'
 import { withProducers } from './clients/producers.ts'
 import { createLog } from './declare-ahead.ts'
@@ -216,7 +215,7 @@ function createRun(
     runtime: { kind: system.runtime, hasLeader: leaderFactsIn(run).hasLeader },
     store,
     check: (history, facts) =>
-      compute(() => composeWithClosing(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)))),
+      compute(() => checkRun(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)), scenario)),
     ...raftLogOf(system),
     startedAt,
     versions: ownVersions(),

@@ -40,6 +40,12 @@ export function ordealCommand(env: NodeJS.ProcessEnv = process.env, folder: stri
   return existsSync(join(project, 'pnpm-lock.yaml')) ? 'pnpm exec ordeal' : 'npx ordeal'
 }
 
+/** Returns the words for a file that others may read. They must not reveal a path of this machine. */
+export function commandOfPages(): string {
+  const command = ordealCommand()
+  return command.includes('/') ? 'ordeal' : command
+}
+
 function projectWithOrdeal(folder: string): string | undefined {
   // A run's folder may come from anybody, and npx would obey an .npmrc in it before ordeal starts.
   if (['record.json', 'history.jsonl'].every((name) => existsSync(join(folder, name)))) return undefined

@@ -24,6 +24,7 @@ import { CASE_BUDGET } from './campaign/campaign-parts.ts'
 import { judgeStoredCase } from './campaign/stored-case.ts'
 import { budgetOf } from './checkers-of-run.ts'
 import { judgeStored } from './directed/stored-attempt.ts'
+import { commandOfPages } from './pasteable.ts'
 import { judgeAgain } from './stored-run.ts'
 import { writePasteableReports } from './write-reports.ts'
 
@@ -82,7 +83,7 @@ export function rewriteReports(directory: string): readonly FailedReport[] {
   const stored = openStored(directory)
   if (stored.kind === 'attempt') {
     const { record, history } = judgeStored(directory)
-    return writeScriptReports(directory, record, history)
+    return writeScriptReports(directory, record, history, commandOfPages())
   }
   const { record, history } = recorded(stored)
   // Results stored by an earlier release do not list outages, so compute those from the history.

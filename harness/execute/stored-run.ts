@@ -1,7 +1,6 @@
 /** Judges a stored run again, which needs no engine. */
 
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
-import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { unrecordedFamilies } from '../../nemesis/own-families.ts'
 import { knownSystem } from '../../systems/index.ts'
 import { type Budget, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
@@ -17,7 +16,7 @@ import { faultSummaries } from '../run/judge/summary.ts'
 import { judgeHistory } from '../run/judge-history.ts'
 import type { StoredRun } from '../run/store/reader.ts'
 import { workloadNamed } from '../workloads/index.ts'
-import { BROKER_CHECKER, budgetOf, checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { BROKER_CHECKER, budgetOf, checkersOf, checkRun, raftLogOf } from './checkers-of-run.ts'
 import { displayPath } from './display-path.ts'
 import { withBlame } from './finished-run.ts'
 
@@ -41,7 +40,7 @@ export function judgeAgain(
   const seen = { ...inside, ownFamilies, circumstances, record, isSelection: only !== undefined }
   const findings = judgeHistory({ scenario, workload, system }, history, seen, (facts) => {
     const known = history.length < (record?.closing?.ops ?? 0) ? { ...facts, hasClosingPhase: undefined } : facts
-    const checked = composeWithClosing(only ?? checkersOf(workload, known), history, known, budget)
+    const checked = checkRun(only ?? checkersOf(workload, known), history, known, budget, scenario)
     return only === undefined ? checked : checked.map(expectedToJudge)
   })
   const shown = shownHistory(history, findings.results)

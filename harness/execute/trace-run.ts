@@ -7,13 +7,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
 import { focusFinding } from '../campaign/record-inside.ts'
 import type { Watch } from '../contracts/checker.ts'
-import type { SimSystem } from '../contracts/sim-system.ts'
+import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
 import type { History } from '../core/history/history.ts'
 import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
+import type { InsideRecord } from '../core/results/inside-record.ts'
 import { leadAnomaly, leadingResults } from '../core/results/lead-anomaly.ts'
 import type { Findings } from '../run/judge/judge.ts'
-import { withLostWrite } from '../run/judge/lost-write.ts'
+import { isNamedByHidden, withLostWrite, withoutHidden, withoutProof } from '../run/judge/lost-write.ts'
 import { summarize } from '../run/judge/summary.ts'
 import {
   type BegunRun,
@@ -77,25 +78,43 @@ export async function simulate(system: SimSystem, run: BegunRun): Promise<Simula
   const check: BegunRun['check'] = async (...given) => [...(await run.check(...given)), ...results]
   const { cut } = driven.early
 
-  async function explain({ findings, history }: CheckedHistory): Promise<Findings> {
-    const found = { ...findings, nodeRoles: roles.finish(startUs, history.columns.time.at(-1) ?? 0) }
-    if (found.verdict !== 'invalid' || raft === undefined) return found
+  /** Repeats the run, and returns the nodes' events around the lead among these results, or else the problem. */
+  async function record(found: Findings, history: History, sim: SimRaft): Promise<InsideRecord | string | undefined> {
     // The Raft monitors may find many violations in a long run, so node events are recorded only for the one reported first.
     const lead = leadAnomaly(leadingResults(found.results).flatMap(({ anomalies }) => anomalies))
     const violations = seen.filter(({ sentence }) => sentence === lead?.sentence)
-    const focus = focusOfRecord({ ...found, ...summarize(history) }, history, violations.map(focusFinding), raft)
-    if (focus === undefined) return found
-    const recorder = new InsideRecorder(raft, focus, startUs)
+    const focus = focusOfRecord({ ...found, ...summarize(history) }, history, violations.map(focusFinding), sim)
+    if (focus === undefined) return undefined
+    const recorder = new InsideRecorder(sim, focus, startUs)
     const again = start(recorder)
     const isEnough = () => again.nowNs() > focus.violationNs + AFTER_VIOLATION_NS && !recorder.isFateOpen()
     const watch: Watch = { note: ({ index }) => (index === lastWatched ? found.stopped : undefined) }
     const cutAt = ({ index }: Op) => (index === cut?.op ? cut : undefined)
     const problem = await repeatAndCompare({ ...run, watch, cutAt }, history, again, isEnough)
-    if (problem !== undefined) return { ...found, leftOut: [...found.leftOut, `events inside the nodes: ${problem}`] }
-    const inside = recorder.finish(again.nowNs())
-    return { ...found, inside, results: withLostWrite(found.results, inside.lostWrite) }
+    return problem ?? recorder.finish(again.nowNs())
+  }
+
+  async function explain({ findings, history }: CheckedHistory): Promise<Findings> {
+    const found = { ...findings, nodeRoles: roles.finish(startUs, history.columns.time.at(-1) ?? 0) }
+    if (found.verdict !== 'invalid' || raft === undefined) return found
+    return withEvents(found, (results) => record({ ...found, results }, history, raft))
   }
   return { driven: { ...driven, run: { ...driven.run, check } }, explain }
+}
+
+/** Adds the nodes' events around the anomaly that the report explains, and names the loss that they prove. */
+async function withEvents(
+  found: Findings,
+  record: (results: Findings['results']) => Promise<InsideRecord | string | undefined>,
+): Promise<Findings> {
+  let inside = await record(withoutHidden(found.results))
+  if (typeof inside !== 'string' && isNamedByHidden(found.results, inside)) {
+    const second = await record(found.results)
+    inside = typeof second === 'object' ? withoutProof(second) : second
+  }
+  if (inside === undefined) return found
+  if (typeof inside === 'string') return { ...found, leftOut: [...found.leftOut, `events inside the nodes: ${inside}`] }
+  return { ...found, inside, results: withLostWrite(found.results, inside.lostWrite) }
 }
 
 /**

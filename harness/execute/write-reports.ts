@@ -8,31 +8,18 @@ import { writeIndex } from '../../reports/write-index.ts'
 import { displayPath } from './display-path.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
-import { ordealCommand } from './pasteable.ts'
+import { commandOfPages } from './pasteable.ts'
 
 const PAGE = 'report.html'
 
-/** These renderers put a prefix such as `npx ordeal` into the page's commands, unless it would reveal a path of this machine. */
-const PASTEABLE_REPORTS: Readonly<Record<string, Renderer>> = {
-  ...REPORT_FILES,
-  [PAGE]: (record, history, logs, folder, hasPlanFile, runLog, sources) => {
-    const command = ordealCommand()
-    return htmlReport(
-      record,
-      history,
-      logs,
-      folder,
-      hasPlanFile,
-      runLog,
-      sources,
-      command.includes('/') ? undefined : command,
-    )
-  },
-}
-
-/** Writes the reports of a run, and returns those that could not be written. */
-export function writePasteableReports({ directory, record, history }: FinishedRun): readonly FailedReport[] {
-  return writeReports(directory, record, history, PASTEABLE_REPORTS)
+/** Writes the reports of a run, and returns those that could not be written. The page's commands name the run's folder as `shownAs`. */
+export function writePasteableReports(
+  { directory, record, history }: FinishedRun,
+  shownAs?: string,
+): readonly FailedReport[] {
+  const page: Renderer = (stored, recorded, logs, folder, hasPlanFile, runLog, sources) =>
+    htmlReport(stored, recorded, logs, shownAs ?? folder, hasPlanFile, runLog, sources, commandOfPages())
+  return writeReports(directory, record, history, { ...REPORT_FILES, [PAGE]: page })
 }
 
 /** Writes the reports of a run and updates the index. Returns the path of the page, unless it could not be written. */

@@ -67,9 +67,9 @@ function compareFailure(kind: string, cell: PlannedCell, runs: readonly Compared
   return { cell: cell.name, kind, change, ...(past.old && { baselineCell: past.old.name }), ...(reason && { reason }) }
 }
 
-/** A cell without an identity comes from a release that may have had another name for the anomaly. */
+/** A cell without an identity comes from a release that may have had another name for a stale read. Any cell may have one for a loss. */
 function nameInBaseline(kind: string, runs: readonly ComparedRun[], { old, kinds }: Past): string {
-  if (old?.identity !== undefined || isCovered(kind, kinds)) return kind
+  if ((old?.identity !== undefined && kind !== 'lost-write') || isCovered(kind, kinds)) return kind
   const names = runs.filter(({ found }) => found?.includes(kind)).map(({ formerNames }) => formerNames?.[kind] ?? kind)
   return names.includes(kind) ? kind : (names[0] ?? kind)
 }
@@ -131,7 +131,8 @@ export function excusedBy(baseline: Baseline, plan: Planned): (attempt: JournalE
     const reasons = [...Map.groupBy(added, ({ reason }) => reason)].flatMap(([reason, same]) =>
       reason ? `The baseline does not excuse ${same.map(({ kind }) => kind).join(', ')}, because ${reason}.` : [],
     )
-    return { ...attempt, failure: { ...failure, cause: [...reasons, failure.cause].join(' ') } }
+    const rows = failure.rows && { rows: [...reasons.map((text) => ({ label: 'baseline', text })), ...failure.rows] }
+    return { ...attempt, failure: { ...failure, ...rows, cause: [...reasons, failure.cause].join(' ') } }
   }
 }
 

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, relative } from 'node:path'
 import { type FormAttempts, firstOfWorst, foundIn, totalsOfForms } from '../../reports/form-attempts.ts'
 import { counted } from '../../reports/format.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
@@ -57,6 +57,8 @@ import { figuresOfRun, operationsIn } from './run-figures.ts'
 
 export type CellContext = Observer & {
   readonly out: string
+  /** The folder that CI uploads. If it is given, the commands on a run's page have paths from there. */
+  readonly root?: string
   /**
    * Decides whether a finished run's folder is kept. It is called at most once per run. By default the
    * folder is kept.
@@ -136,7 +138,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
 
 export async function runAsCell(
   prepared: PreparedRun,
-  { out, keeps = () => true, ...observer }: CellContext,
+  { out, root, keeps = () => true, ...observer }: CellContext,
   known?: KnownAnomalies,
 ): Promise<CellRun> {
   const preparedIn = new Map<string, PreparedRun>()
@@ -162,7 +164,7 @@ export async function runAsCell(
   }
   warnOfUnknownNames(known, run.kinds, observer)
   if (run.status === 'passed') warnOfPassedRun(finished, observer)
-  if (keeps(run)) return { ...run, folder: withReports(finished, observer) }
+  if (keeps(run)) return { ...run, folder: withReports({ ...finished, record }, root, observer) }
   for (const folder of preparedIn.keys()) rmSync(folder, { recursive: true, force: true })
   return run
 }
@@ -188,7 +190,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
     ...(spec.configuration && { configured: spec.settings }),
     imagesKey: imagesKeyOf(spec, first.fallback),
     getImages: async (observer) => getImages(system, (await onAvailableVersion(first, observer)).spec, observer),
-    async run(seed, { out, keeps = () => true, ...observer }) {
+    async run(seed, { out, root: _, keeps = () => true, ...observer }) {
       const plans = await allOnAvailableVersion(
         prepareAttempts(names, options, seed, (note) => observer.onMessage?.(note)),
         observer,
@@ -244,7 +246,7 @@ async function formsUntilInvalid(
     for await (const { attempts: ran } of runForms(plans, options, { ...observer, onBegun })) {
       unjudged = undefined
       const plan = plans.find(({ spec }) => spec === ran.plan) as PreparedAttempt
-      const attempts = expected ? ran : withHiddenInForm(ran, plan)
+      const attempts = expected && !expected.anomaly ? ran : withHiddenInForm(ran, plan)
       forms.push(attempts)
       // Stop at the first of the scenario's scripts that finds a violation, because an error in a later one would cause
       // a retry and lose this verdict. But continue if the suite expects a specific anomaly that has not shown yet.
@@ -290,7 +292,7 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
     leastMs: 0,
     imagesKey: '',
     getImages: async () => {},
-    async run(seed, { out, keeps = () => true, ...observer }) {
+    async run(seed, { out, root, keeps = () => true, ...observer }) {
       const drawn = drawCase(seed, subjectOf(name, [system]), draw)
       const parts = partsOf(drawn, [system])
       const ran = runCase(drawn, parts)
@@ -316,8 +318,10 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
       const mayBeLoss = run.kinds.includes('stale-read') && !run.kinds.includes('lost-write')
       if (run.found === undefined || !(mayBeLoss || keeps(run))) return run
       const kept = keepCase(drawn, parts, out, campaignName(drawn), needed)
-      const explained = judged(() => kept.record, withLostWrite(result.results, kept.record.inside?.lostWrite))
-      if (!mayBeLoss || keeps(explained)) return { ...explained, folder: withReports(kept, observer) }
+      const results = withLostWrite(result.results, kept.record.inside?.lostWrite)
+      const explained = judged(() => kept.record, results)
+      if (!mayBeLoss || keeps(explained))
+        return { ...explained, folder: withReports({ ...kept, record: { ...kept.record, results } }, root, observer) }
       rmSync(kept.directory, { recursive: true, force: true })
       return explained
     },
@@ -347,9 +351,9 @@ function imagesKeyOf(
   return JSON.stringify([system, version, upgradeTo, image, fallback !== undefined])
 }
 
-function withReports({ directory, record, history }: FinishedRun, observer: Observer): string {
-  warnOfUnwritten(directory, writePasteableReports({ directory, record, history }), observer)
-  return directory
+function withReports(run: FinishedRun, root: string | undefined, observer: Observer): string {
+  warnOfUnwritten(run.directory, writePasteableReports(run, root && relative(root, run.directory)), observer)
+  return run.directory
 }
 
 function fingerprintOf({ runtime }: System, folders: readonly string[]): Pick<JudgedRun, 'fingerprint'> {

@@ -136,7 +136,15 @@ const lineSchema = v.union([
     verdict: v.picklist(['valid', 'invalid', 'unknown']),
     status: v.picklist(['passed', 'failed', 'unknown']),
     failure: v.exactOptional(
-      v.object({ kind: v.string(), cause: v.string(), witness: v.string(), repeat: v.string() }),
+      v.object({
+        kind: v.string(),
+        cause: v.string(),
+        headline: v.exactOptional(v.string()),
+        rows: v.exactOptional(v.array(v.object({ label: v.string(), text: v.string() }))),
+        witness: v.string(),
+        repeat: v.string(),
+        suiteCommand: v.exactOptional(v.string()),
+      }),
     ),
     found: v.exactOptional(v.array(v.string())),
     formerNames: v.exactOptional(v.record(v.string(), v.string())),

@@ -3,26 +3,36 @@
  * operations that show the failure.
  */
 
-import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
+import { diagnosisOf, diagnosisRows } from '../../reports/diagnosis/diagnosis.ts'
+import { safeSettingsStep } from '../../reports/diagnosis/next-step.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
+import { blamedRows, settingSentences } from '../../reports/diagnosis/setting-sentences.ts'
 import { leadFinding, whyUnknown } from '../../reports/doubt-sentences.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
-import { capitalized, listed } from '../../reports/format.ts'
-import type { ReportedForm } from '../../reports/guarantee-cases.ts'
-import { LONGEST_ROW } from '../../reports/labelled-rows.ts'
+import { asSentence, capitalized, listed } from '../../reports/format.ts'
+import { firstGuess, type ReportedForm } from '../../reports/guarantee-cases.ts'
+import { attemptHeadline } from '../../reports/html/script/script-banner.ts'
+import { LONGEST_ROW, type Row } from '../../reports/labelled-rows.ts'
 import { conditionRows } from '../../reports/service-conditions.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
-import { clipped } from '../../reports/visible.ts'
+import { clipped, LONGEST_SENTENCE } from '../../reports/visible.ts'
 import { type Doubt, doubtsOf, isFinding } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
 import { ANY_LOSS, type Grouped, groupedAnomaly } from '../core/results/anomaly-groups.ts'
-import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
-import { areOnlyAssertions } from '../core/results/assertion.ts'
-import { brokenIn, expectableIn, isExpected } from '../core/results/expectation.ts'
-import { consequencesOfLoss } from '../core/results/lead-anomaly.ts'
+import { headlineOf } from '../core/results/anomaly-kinds.ts'
+import { ASSERTION_FAILED, areOnlyAssertions } from '../core/results/assertion.ts'
+import {
+  brokenIn,
+  comparisonText,
+  expectableIn,
+  foundNames,
+  isExpected,
+  rankedIn,
+} from '../core/results/expectation.ts'
+import { byRank, consequencesOfLoss } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
 import {
@@ -56,17 +66,14 @@ export type CellRun = JudgedRun & { readonly kinds: readonly string[]; readonly 
 /** Marks a run as passed, failed or unknown. Only if it did not pass, `explain` is called to describe the failure. */
 export function judgedRun(given: Found, { expected, known }: Asked, explain: () => Failure): CellRun {
   const { seed, verdict, records } = given
-  const broken =
-    verdict === 'invalid' ? records.flatMap(brokenIn).sort((a, b) => severityOf(a.name) - severityOf(b.name)) : []
+  const broken = verdict === 'invalid' ? worstFirst(records) : []
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
   const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst.name)
   const findings = records.flatMap(doubtsOf).filter(isFinding)
   const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
   const figures = { ...given.figures, ...(headline && { headline }) }
-  const renamed = others.find(({ name }) => others.every((each) => releasedName(each) !== name))
-  const former = renamed && { formerNames: { [renamed.name]: releasedName(renamed) } }
-  const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...former }
+  const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...formerNamesOf(others) }
   if (isExpected(expected ?? { verdict: 'valid' }, verdict, run.kinds)) return { ...run, status: 'passed' }
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const seen = [...names(broken), ...codesOf(findings)]
@@ -74,34 +81,75 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const { doubt, ...undecided } = seen.length === 0 ? {} : whatIsUndecided(given, findings, known)
   const isAllKnown = seen.length > 0 && others.length + unlisted.length === 0
   if (isAllKnown && doubt === undefined) return { ...run, found: seen, status: 'passed' }
-  const { cause, witness, ...rest } = explain()
-  const kind = (others.length === 0 && unlisted[0]?.code) || rest.kind
+  const explained = explain()
+  const finding = others.length === 0 ? unlisted[0] : undefined
   const notListed = [...names(others), ...codesOf(unlisted)]
   const ofLoss = records.flatMap(({ results }) => consequencesOfLoss(results))
-  const further = names(others).filter((name) => !isCovered(name, [rest.kind, ...ofLoss]))
+  const further = names(others).filter((name) => !isCovered(name, [explained.kind, ...ofLoss]))
   // A second bug could hide behind what comes with a loss, such as a stale read, so `any-loss` does not accept that.
   const besideLoss = known?.[ANY_LOSS] === undefined ? [] : names(others).filter((name) => ofLoss.includes(name))
-  const instead = areOnlyAssertions(run.kinds) ? 'only an assertion failed' : `the verdict is ${verdict}`
-  const sentences = [
-    expected && `Expected ${expectedText(expected)}, but ${instead}.`,
-    known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
-    besideLoss.length > 0 &&
-      `A loss can come with ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,
+  const before = rowsOf({
+    expected: expected && unmetSentence(expected, given),
+    known: [
+      known && notListed.length > 0 && `Not listed as known: ${notListed.join(', ')}.`,
+      besideLoss.length > 0 &&
+        `A loss can come with ${listed(besideLoss)}, but ${ANY_LOSS} accepts only the loss itself.`,
+    ],
     // The cause of an invalid run describes only its anomaly.
-    ...(worst ? unlisted : []).map(({ code, sentence }) => `${capitalized(clipped(sentence, LONGEST_ROW))} (${code}).`),
-    clipped(cause, LONGEST_ROW),
-    !known && further.length > 0 && `Also found: ${further.join(', ')}.`,
-    (worst || isAllKnown) && doubt && `There may be more anomalies, because ${clipped(doubt, LONGEST_ROW)}.`,
-  ]
+    finding: (worst ? unlisted : []).map(({ code, sentence }) => `${capitalized(sentence)} (${code}).`),
+  })
+  const after = rowsOf({
+    'also found': !known && further.length > 0 && `Also found: ${further.join(', ')}.`,
+    undecided: (worst || isAllKnown) && doubt && `There may be more anomalies, because ${doubt}.`,
+  })
   const failure = {
-    ...rest,
-    kind,
-    cause: sentences.filter(Boolean).join(' ').trim(),
-    witness: [clipped(witness, WITNESS_LENGTH), ...hiddenWitnesses(given, known, witness)].join('\n'),
+    ...withRows(explained, before, after),
+    ...(finding && { kind: finding.code, headline: capitalized(clipped(finding.sentence, LONGEST_SENTENCE)) }),
+    witness: [clipped(explained.witness, WITNESS_LENGTH), ...hiddenWitnesses(given, known, explained)].join('\n'),
   }
   const status = (worst && others.length === 0) || verdict === 'unknown' ? 'unknown' : 'failed'
   const found = worst || unlisted.length > 0 ? seen : [...seen, verdict]
-  return { ...run, found, status, failure, ...undecided }
+  const titled = { ...figures, ...(failure.headline && { headline: failure.headline }) }
+  return { ...run, figures: titled, found, status, failure, ...undecided }
+}
+
+/** The first record is the one that the report shows, so its name comes first. A directed scenario has no such record. */
+function worstFirst(records: readonly CheckedRecord[]): ReturnType<typeof brokenIn> {
+  const all = records.flatMap(rankedIn)
+  return records[0]?.facts === undefined ? all : all.sort(byRank)
+}
+
+function unmetSentence(expected: Expectation, { verdict, records }: Found): string {
+  const names = records.filter((each) => each.verdict === verdict).flatMap(foundNames)
+  if (!areOnlyAssertions(names)) return comparisonText(expected, verdict, names)
+  return `Expected ${expectedText(expected)}, but only an assertion failed.`
+}
+
+type Sentence = string | false | undefined
+
+/** Makes a row of each sentence, with its key as the label. */
+function rowsOf(sentences: { readonly [label: string]: Sentence | readonly Sentence[] }): readonly Row[] {
+  return Object.entries(sentences).flatMap(([label, texts]) =>
+    [texts].flat().flatMap((text) => (text ? { label, text: clipped(text, LONGEST_ROW) } : [])),
+  )
+}
+
+/** Puts the suite's own rows around those of the run. */
+function withRows(failure: Failure, before: readonly Row[], after: readonly Row[]): Failure {
+  const own = rowsOf({ why: failure.cause })
+  const cause = [...before, ...own, ...after].map(({ text }) => text).join(' ')
+  const withoutLabel = ({ label, text }: Row) => ({ label, text: text.replace(/^(Expected|Also found:) /, '') })
+  return {
+    ...failure,
+    cause,
+    rows: [...before.map(withoutLabel), ...(failure.rows ?? own), ...after.map(withoutLabel)],
+  }
+}
+
+function formerNamesOf(anomalies: readonly Named[]): Pick<JudgedRun, 'formerNames'> {
+  const renamed = anomalies.filter(({ name }) => anomalies.every((each) => releasedName(each) !== name))
+  const pairs = renamed.map((each) => [each.name, releasedName(each)])
+  return pairs.length === 0 ? {} : { formerNames: Object.fromEntries(pairs) }
 }
 
 function codesOf(findings: readonly Doubt[]): readonly string[] {
@@ -123,22 +171,25 @@ function whatIsUndecided(
   return { doubt: (unbounded ?? open[0]).sentence, isUndecided: true, ...(!unbounded && { mayHave }) }
 }
 
-/** The run's own report lacks the hidden anomalies, and any of them may be the one that a baseline does not excuse. */
-function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: string): readonly string[] {
+/** Any of the hidden anomalies may be the one that a baseline does not excuse. */
+function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: Failure): readonly string[] {
   return records
     .flatMap(({ results }) => results)
     .flatMap((result) => result.anomalies.map((each) => groupedAnomaly(each, result)))
-    .filter((each) => each.wasHidden && !isKnown(each, known) && !shown.includes(each.sentence))
+    .filter((each) => each.wasHidden && !isKnown(each, known) && each.name !== shown.kind)
     .map(({ name, sentence, ops }) =>
       clipped(`Also ${name}: ${sentence} (ops ${ops.join(', ')} of the history)`, WITNESS_LENGTH),
     )
 }
 
-type Named = Grouped<Pick<Anomaly, 'name' | 'formerName'>>
+type Named = Grouped<Pick<Anomaly, 'name' | 'formerName' | 'restates'>>
 
-/** Release 0.4 called some stale reads `nonlinearizable`. Other former names excuse nothing, because they are those of lesser anomalies. */
-function releasedName({ name, formerName = name }: Named): string {
-  return name === 'stale-read' ? formerName : name
+/**
+ * Release 0.4 called some stale reads `nonlinearizable`, and release 0.6 had only the anomaly that a lost write restates. Other
+ * former names excuse nothing, because they are those of lesser anomalies.
+ */
+function releasedName({ name, formerName = name, restates = name }: Named): string {
+  return name === 'stale-read' ? formerName : restates
 }
 
 /** A result keeps only names, so an anomaly that `known` accepts under another name is stored under that one. */
@@ -161,17 +212,28 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   const ofRun = diagnosisOf(record, history)
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun
   const repeat = record.replay
-  if (diagnosis === undefined) return { kind: record.verdict, cause: whyUnknown(record), witness: '', repeat }
-  const { headline, what, lead } = diagnosis
+  if (diagnosis === undefined) {
+    const finding = leadFinding(record)
+    const headline = finding && { headline: capitalized(clipped(finding.sentence, LONGEST_SENTENCE)) }
+    return { kind: record.verdict, ...headline, cause: whyUnknown(record), witness: '', repeat }
+  }
+  const { headline, what, lead, names, next } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
-  const isReported = lead.anomaly === ofRun?.lead.anomaly && !lead.anomaly.wasHidden
-  const why = record.inside === undefined || isReported ? diagnosis.why : undefined
+  const isExplained = record.inside === undefined || lead.anomaly === ofRun?.lead.anomaly
+  const { why, guess: _, ...unexplained } = diagnosis
   const conditions = conditionRows(record).map(({ text }) => text)
   const witness = [lead.anomaly.sentence, ...conditions, ...witnessLines(record, history, lead.anomaly)].join('\n')
-  const cause = [`${headline}.`, ...(record.warnings ?? []).map((text) => `Note: ${text}`), what, why, diagnosis.next]
-    .filter(Boolean)
-    .join(' ')
-  return { kind: lead.anomaly.name, cause, witness, repeat }
+  const { warnings = [] } = record
+  const cause = [`${headline}.`, ...warnings.map((text) => `Note: ${text}`), what, isExplained && why, next]
+  const rows = [...diagnosisRows(isExplained ? diagnosis : unexplained), ...rowsOf({ warning: warnings })]
+  return {
+    kind: names[0] ?? lead.anomaly.name,
+    cause: cause.filter(Boolean).join(' '),
+    headline,
+    rows: rows.map(({ label, text }) => ({ label, text: clipped(text, LONGEST_ROW) })),
+    witness,
+    repeat,
+  }
 }
 
 export function failureOfScript(
@@ -183,9 +245,21 @@ export function failureOfScript(
   const [broken] = record.verdict === 'invalid' ? brokenIn(record).filter((each) => !isKnown(each, known)) : []
   const finding = leadFinding(record) && whyUnknown({ ...record, reasons: [] })
   const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
+  const cause = broken?.sentence ?? finding ?? [outcomeWord(record), open ?? []].flat().join(': ')
+  const { plan, declared, summary } = record
+  // No setting is blamed for an assertion, whose meaning only the user knows.
+  const isViolated = broken !== undefined && broken.name !== ASSERTION_FAILED
   return {
     kind: broken?.name ?? record.verdict,
-    cause: broken?.sentence ?? finding ?? [outcomeWord(record), open ?? []].flat().join(': '),
+    cause,
+    ...(record.verdict !== 'valid' && { headline: attemptHeadline(record)[0] }),
+    rows: rowsOf({
+      promised: asSentence(summary),
+      found: asSentence(cause),
+      why: isViolated && settingSentences(plan, undefined, declared).join(' '),
+      next: isViolated && safeSettingsStep(blamedRows(plan, undefined, declared)),
+      hint: firstGuess(record),
+    }),
     // The report's path is left out, because it changes when shards are merged.
     witness: [...diagnosisParagraphs(all), formText(attempts, false, false, []).trimEnd()].join('\n'),
     repeat: record.replay,

@@ -11,15 +11,18 @@ import { writeWhole } from '../../reports/write-whole.ts'
 import { messageOf, UsageError } from '../core/errors.ts'
 import type { SuiteResult } from '../core/results/suite-result.ts'
 import type { Observer } from '../execute/observer.ts'
+import { commandOfPages, pasteable } from '../execute/pasteable.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
+import { keptFilesIn } from './kept-files.ts'
 
 export const RESULT_FILE = 'result.json'
 
 const REPORTS = {
   [RESULT_FILE]: resultJson,
-  [INDEX_FILE]: suitePage,
+  [INDEX_FILE]: (result: SuiteResult, out: string) =>
+    suitePage(result, { command: commandOfPages(), filesOf: keptFilesIn(out) }),
   'junit.xml': suiteJunit,
-  'summary.md': suiteSummary,
+  'summary.md': pasteableSummary,
   'code-quality.json': codeQualityReport,
 }
 
@@ -37,6 +40,10 @@ const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
 
 export function resultJson(result: SuiteResult): string {
   return `${JSON.stringify(result)}\n`
+}
+
+export function pasteableSummary(result: SuiteResult): string {
+  return pasteable(suiteSummary(result), commandOfPages())
 }
 
 export function baselineFile(baseline: string): string {
@@ -89,7 +96,7 @@ export function writeResultFiles(
       warnOfUnwritten(folder, [{ file, message: messageOf(error) }], observer)
     }
   }
-  for (const [file, report] of Object.entries(REPORTS)) write(out, file, () => report(result))
+  for (const [file, report] of Object.entries(REPORTS)) write(out, file, () => report(result, out))
   for (const cwd of shards)
     for (const file of globSync(['*/*/report.html', 'guarantees-*.html'], { cwd }))
       write(cwd, file, (path) =>

@@ -1,6 +1,6 @@
 /** Runs the cells of one shard of a suite. */
 import { readdirSync, rmSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '../../reports/format.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
@@ -181,7 +181,12 @@ export function runHere(
   { cell, seed, out, keeping }: RunTask,
   observer: Observer,
 ): Promise<CellRun> {
-  return (cells[cell] as ReadyCell).run(seed, { ...observer, out, keeps: (run) => isKept(run, keeping) })
+  return (cells[cell] as ReadyCell).run(seed, {
+    ...observer,
+    out,
+    root: dirname(out),
+    keeps: (run) => isKept(run, keeping),
+  })
 }
 
 function isFailedBuild(error: unknown): boolean {
@@ -222,7 +227,7 @@ async function runTurn(
     const attempt = {
       cell,
       ...judged,
-      ...(failure && { failure: { ...failure, ...(needsSuite && { repeat }) } }),
+      ...(failure && { failure: { ...failure, ...(needsSuite && { repeat }), suiteCommand: repeat } }),
       ...(folder && { folder: relative(directory, folder) }),
       ...(forms && { guarantees: pages.add(options, forms, observer) }),
       figures: { ...figures, ...(chart && (folder !== undefined || keeping.seen.passed < CHARTS_MAX) && { chart }) },

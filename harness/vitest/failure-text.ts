@@ -3,7 +3,7 @@
 import { diagnosisOf, diagnosisRows } from '../../reports/diagnosis/diagnosis.ts'
 import { findingLines, leadFinding, otherReasons, remediesFor } from '../../reports/doubt-sentences.ts'
 import { capitalized } from '../../reports/format.ts'
-import { againCommand, expectationText, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+import { againCommand, expectationText, foundInstead, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { LOG_LINES } from '../../reports/server-log.ts'
 import { conditionRows } from '../../reports/service-conditions.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
@@ -20,12 +20,14 @@ const REASONS_MAX = 8
 export function scenarioText(record: RunRecord, history: History, folder: string): string {
   const expected = expectationText(record)
   const wanted = expected === undefined ? '' : `, but expected ${expected}`
+  const found = foundInstead(record)
   const finding = leadFinding(record)
   const facts = runFacts(record).join(' · ')
   const totals = totalsText(totalsOf(record), damagesOf(record))
   return [
     visibleLine(`${headline(record)}${wanted}  ${finding?.sentence ?? facts}`),
     ...(finding === undefined ? [] : [visibleLine(facts)]),
+    ...(found === '' ? [] : [visibleLine(`Found instead: ${found}`)]),
     ...(totals === '' ? [] : [`Totals: ${totals}`]),
     ...whatBroke(record, history),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),

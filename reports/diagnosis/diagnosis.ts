@@ -6,8 +6,8 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
 import { spelledOut } from '../../harness/core/plain-words.ts'
-import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
-import { headlineResults, leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
+import { headlineOf } from '../../harness/core/results/anomaly-kinds.ts'
+import { byRank, headlineResults, leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { Anomaly, IsolationWitness } from '../../harness/core/verdict.ts'
@@ -67,12 +67,12 @@ const MOST_OPERATIONS = 40
 /** Returns the diagnosis of an invalid run, or undefined if the run has no anomaly. */
 export function diagnosisOf(record: RunRecord, history: History): Diagnosis | undefined {
   const leading = distinctAnomalies({ ...record, results: headlineResults(record.results) })
-  const all = leading.toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
+  const all = leading.toSorted((a, b) => byRank(a.anomaly, b.anomaly))
   const [worst] = all
   if (record.verdict !== 'invalid' || worst === undefined) return undefined
   const lead = leadOf(all) ?? worst
   if (lead.anomaly.assertion !== undefined) return assertionDiagnosis(record, lead)
-  if (lead.anomaly.isolation !== undefined) return transactionDiagnosis(record, history, lead, lead.anomaly.isolation)
+  if (lead.anomaly.isolation) return namedBy(worst, transactionDiagnosis(record, history, lead, lead.anomaly.isolation))
   const contradiction = contradictionOf(history, lead.anomaly)
   const write = contradiction && `${lead.anomaly.key}=${String(contradiction.newerValue.value)}`
   const copies = record.inside === undefined || write === undefined ? undefined : entryCopies(record.inside, write)
@@ -124,6 +124,12 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     ...(copies === undefined ? {} : { copies }),
     faults,
   }
+}
+
+/** The worst anomaly names the run, even if it has no operations and the report explains another. */
+function namedBy({ anomaly }: DistinctAnomaly, diagnosis: Diagnosis): Diagnosis {
+  if (diagnosis.names.includes(anomaly.name)) return diagnosis
+  return { ...diagnosis, headline: headlineOf(anomaly), names: [anomaly.name, ...diagnosis.names] }
 }
 
 function leadOf(all: readonly DistinctAnomaly[]): DistinctAnomaly | undefined {

@@ -30,7 +30,9 @@ export function insideSentences(
 ): readonly string[] {
   if (inside !== undefined && copies !== undefined)
     return [lossSentence(inside, copies, `log entry ${copies.index} (${write})`)]
-  const isLoss = results.some(({ anomalies }) => anomalies.some(({ name }) => LOSSES.includes(name)))
+  // The sentence of a restated loss has the proof already.
+  const isLoss =
+    lead.restates === undefined && results.some(({ anomalies }) => anomalies.some(({ name }) => LOSSES.includes(name)))
   const loss = isLoss && inside?.lostWrite !== undefined ? [`A write was lost: ${inside.lostWrite.proof}.`] : []
   // Skip the summary of the nodes' internal events if it only repeats the anomaly that the report has already described.
   if (inside?.gist !== undefined && !inside.gist.includes(`: ${lead.sentence}`))

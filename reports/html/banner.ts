@@ -28,6 +28,7 @@ import {
   againCommand,
   effortText,
   expectationText,
+  foundInstead,
   guaranteesOf,
   runFacts,
   shrinkCommand,
@@ -145,7 +146,7 @@ export function banner(
 }
 
 /** Returns the pictures of the run, the most useful one first. */
-function pictures(
+export function pictures(
   record: RunRecord,
   history: History,
   faults: readonly FaultView[],
@@ -173,14 +174,14 @@ function repeatOwnCode(record: RunRecord, hasPlanFile = false): Markup {
 function replay(command: string): Markup {
   const label = html`<span class="soft small" id="replay-label">Run it again</span>`
   const copy = html`<button type="button" class="live" data-copy="replay">Copy</button>`
-  const code = html`<code id="replay" aria-labelledby="replay-label" role="group">${command}</code>`
+  const code = html`<code id="replay" data-folder="./" aria-labelledby="replay-label" role="group">${command}</code>`
   return html`<div class="replay"><div>${label}${copy}</div>${code}</div>`
 }
 
 function planFile(record: RunRecord, command: string): Content {
   if (!hasFaults(record)) return undefined
   const edit = html`<a href="plan.yaml">plan.yaml</a> has the faults of this run. Edit a copy, and run it with <code>--nemesis</code>.`
-  const shrink = html`<code>${command}</code> looks for fewer and shorter faults that show the same anomaly.`
+  const shrink = html`<code data-folder="./">${command}</code> looks for fewer and shorter faults that show the same anomaly.`
   return html`<div class="acting">${note(edit)}${isWorthShrinking(record) && note(shrink)}</div>`
 }
 
@@ -241,9 +242,11 @@ function guarantees(record: RunRecord): Content {
 function expectation(record: RunRecord): Content {
   const text = expectationText(record)
   if (text === undefined || record.expectationMet === undefined) return undefined
+  const found = foundInstead(record)
+  const instead = found !== '' && `, but it found ${found}`
   return record.expectationMet
     ? html`<p class="lead"><b>As expected</b>: the run was asked to end with <code>${text}</code>, and did.</p>`
-    : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${text}</code>.</p>`
+    : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${text}</code>${instead}.</p>`
 }
 
 function skipped(record: RunRecord): Content {

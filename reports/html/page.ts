@@ -25,7 +25,7 @@ import { faultTable } from './faults.ts'
 import { findings } from './findings.ts'
 import { INSIDE_STYLE } from './inside/inside-style.ts'
 import { hasInside, insideSections } from './inside/section.ts'
-import { BAND_COLOURS } from './lanes.ts'
+import { BAND_COLOURS, type BandColour } from './lanes.ts'
 import { leadershipSection } from './leadership.ts'
 import { LIFE_STYLE } from './life-lines/life-style.ts'
 import { logPointSection } from './log-points.ts'
@@ -61,8 +61,7 @@ export function htmlReport(
   const history = isOwnCode(record.scenario) ? withCallers(recorded) : recorded
   const faults = faultViews(record)
   const damages = namedDamages(record, history)
-  const kinds = [...new Set(record.faults.map(({ type }) => type))]
-  const colour = (type: string) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS
+  const colour = bandColours(record)
   const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${runFacts(record).join(' · ')}`
   const views: readonly PageTab[] = [
     {
@@ -102,6 +101,11 @@ export function htmlReport(
       'A report is made from the run\u2019s files alone; making it again never changes a verdict.',
     script: SCRIPT,
   })
+}
+
+export function bandColours({ faults }: RunRecord): BandColour {
+  const kinds = [...new Set(faults.map(({ type }) => type))]
+  return (type) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS
 }
 
 function stylesOf(record: RunRecord, sources: readonly PlanSource[]): readonly Markup[] {

@@ -45,10 +45,13 @@ function annotationsOf(
 }
 
 /** Returns as many annotations as GitHub keeps, the worst first. If there are more, the last one counts the rest. */
-export function gitHubAnnotations(result: SuiteResult): readonly Annotation[] {
+export function gitHubAnnotations(result: SuiteResult, typed = (text: string) => text): readonly Annotation[] {
   // The sort is stable, so new failures stay ahead of known ones that are equally bad.
   const failures = failureRows(result).toSorted((a, b) => STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status))
-  const all = annotationsOf(result, failures, Number.POSITIVE_INFINITY)
+  const all = annotationsOf(result, failures, Number.POSITIVE_INFINITY).map((each) => ({
+    ...each,
+    message: typed(each.message),
+  }))
   if (all.length <= GITHUB_ANNOTATIONS) return all.map(withinLength)
   const rest = all.slice(GITHUB_ANNOTATIONS - 1)
   const titles = rest.map(({ title, message }) => clipped(title === result.name ? message : title, 150))

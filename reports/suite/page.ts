@@ -6,16 +6,19 @@
 import type { CellResult, SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, dateText } from '../format.ts'
 import { bulletList, card, cardFrame, note, scrollable } from '../html/blocks.ts'
+import { startCommands } from '../html/browser/commands.ts'
 import { suiteFilters } from '../html/browser/suite-filters.ts'
 import { htmlDocument } from '../html/document.ts'
 import { type Content, constantMarkup, html, type Markup, ownLines } from '../html/markup.ts'
+import { STEPPER_SCRIPT } from '../html/script/stepper.ts'
 import { STYLE } from '../html/style.ts'
 import { type Column, table } from '../html/table.ts'
+import { failureCard } from './failure-card.ts'
+import { failurePicture, type KeptFiles, PICTURE_STYLES } from './failure-picture.ts'
 import {
   countText,
   type FailureRow,
   failureRows,
-  failureTitle,
   LONG_OUTAGES,
   notRunRows,
   outcomeCounts,
@@ -24,13 +27,19 @@ import {
   splitAtLinks,
   suiteTitle,
 } from './rows.ts'
-import { cellTable, linked, outcomeTag, runTable, TONE, timeText, withLongestOutage } from './run-table.ts'
+import { addressOf, cellTable, linked, runTable, TONE, timeText, withLongestOutage } from './run-table.ts'
 
 const SENTENCES_SHOWN = 200
-const SCRIPT = constantMarkup(`'use strict';\n(${suiteFilters})(document, window)\n`)
+const PICTURES_MAX = 10
+const SCRIPT = constantMarkup(
+  `${STEPPER_SCRIPT.text};(${suiteFilters})(document, window);\n(${startCommands})(document, window)\n`,
+)
 
 const SUITE_STYLE = constantMarkup(`
 .stacked tbody tr > * { grid-column: 1 / -1; }
+.headline { font-size: 20px; font-weight: 600; line-height: 1.3; } .finding .cause { margin: 10px 0; font-size: 15px; }
+.finding + .finding { margin-top: 26px; padding-top: 22px; } .finding .replay { margin-top: 10px; } .finding > details { margin-top: 10px; }
+.filtered button.live { display: inline-block; } .finding .cause dd { white-space: pre-line; }
 .lines { white-space: pre-line; } .finding pre { white-space: pre-wrap; margin: 8px 0; } .finding summary { min-height: 24px; }
 :is(.banner, #notes) h2 { font-size: 15px; margin: 14px 0 0; } :is(.banner, #notes) ul { padding-left: 20px; } .warned { color: var(--unknown); }
 [hidden], html:not(.filtered) .filters, .card:has([data-results]):not(:has([data-results]:not([hidden]))) { display: none !important; }
@@ -56,9 +65,18 @@ const NOT_RUN_COLUMNS: readonly Column<ReturnType<typeof notRunRows>[number]>[] 
   { head: 'Which', class: 'lines', cell: ({ runs }) => runs.join('\n') },
 ]
 
-export function suitePage(result: SuiteResult): string {
+export type SuitePageOptions = {
+  /** The words that start ordeal in the user's shell. */
+  readonly command?: string
+  /** Reads the files of a kept run, for its picture. */
+  readonly filesOf?: (folder: string) => KeptFiles | undefined
+}
+
+export function suitePage(result: SuiteResult, { command = 'ordeal', filesOf }: SuitePageOptions = {}): string {
   const { status, cells, file } = result
-  const failures = failureRows(result).map((row) => finding(row, file))
+  const rows = failureRows(result)
+  const pictures = picturesOf(rows, filesOf)
+  const failures = rows.map((row, i) => failureCard(row, { number: i + 1, file, command, picture: pictures.get(row) }))
   const notRun = notRunRows(result)
   const missing = table(NOT_RUN_COLUMNS, notRun, { rowAttributes: () => html` data-results="incomplete"` })
   const hasCharts = cells.some(({ runs }) => runs.some(({ figures }) => figures?.chart))
@@ -67,11 +85,11 @@ export function suitePage(result: SuiteResult): string {
     note(
       'In a chart, successes are blue, lost writes are red, faults are shaded, and outages are the bars below. Outages are compared by their lower bounds.',
     )
-  const remarks = remarksOf(result)
+  const remarks = remarksOf(result, command)
   return htmlDocument({
     title: `${suiteTitle(result)} · ${status}`,
     brand: ['suite', file],
-    styles: [STYLE, SUITE_STYLE],
+    styles: [STYLE, ...(pictures.size > 0 ? PICTURE_STYLES : []), SUITE_STYLE],
     main: ownLines(
       banner(result, failures.length === 0 && remarks),
       filters(cells),
@@ -82,7 +100,8 @@ export function suitePage(result: SuiteResult): string {
       cells.some(({ runs }) => runs.length > 0) && card('runs', 'Runs', [key, runTable(cells)]),
     ),
     footer:
-      'A name is a link if the files of its run were kept. To repeat any other run, give the suite --only NAME --seeds SEED. result.json lists every run.',
+      'A name is a link if the files of its run were kept. Relative paths begin in the folder of this page. ' +
+      'To repeat any other run, give the suite --only NAME --seeds SEED. result.json lists every run.',
     script: SCRIPT,
   })
 }
@@ -102,15 +121,28 @@ function banner(result: SuiteResult, remarks: Content): Markup {
   return cardFrame({ class: `banner ${TONE[status]}` }, [verdict, remarks])
 }
 
-function remarksOf(result: SuiteResult): readonly Content[] {
+function remarksOf(result: SuiteResult, command: string): readonly Content[] {
   const lists = sentenceLists(result, SENTENCES_SHOWN).map(({ title, lines }) => {
     if (title === LONG_OUTAGES) return undefined // The table of runs has these warnings.
     const items = lines.map((line) =>
-      splitAtLinks(title, line).map((part, i) => (i % 2 === 0 ? part : html`<a href="${part}">${part}</a>`)),
+      splitAtLinks(title, line).map((part, i) =>
+        i % 2 === 0 ? withCommand(part, result, command) : html`<a href="${part}">${part}</a>`,
+      ),
     )
     return html`<h2>${title}</h2>${bulletList(items, 'lines')}`
   })
   return [...lists, longestOutage(result.cells)].filter(Boolean)
+}
+
+/** A remark may end with a command. If that checks a run of the suite, its path is given from this page. */
+function withCommand(text: string, { shard }: SuiteResult, command: string): Content {
+  const [, sentence, rest] = /^(.*: )ordeal ((?:run|suite|check) .*)$/.exec(text) ?? []
+  if (rest === undefined) return text
+  // A run's folder lies two levels below that of its shard.
+  const [, inShard, ofRun] = /^check .*?([\w-]+\/([\w.-]+\/[\w-]+))'?$/.exec(rest) ?? []
+  const folder = shard === undefined ? inShard : ofRun
+  if (folder === undefined) return html`${sentence}<code>${command} ${rest}</code>`
+  return html`${sentence}<code data-folder="${addressOf(folder)}">${command} check ${folder}</code>`
 }
 
 function longestOutage(cells: readonly CellResult[]): Content {
@@ -141,15 +173,21 @@ function filters(cells: readonly CellResult[]): Markup {
 <span id="shown" class="soft" role="status"></span></div>`
 }
 
-function finding(row: FailureRow, file: string): Markup {
-  const head = [
-    outcomeTag(row.status),
-    html`<h3>${linked(failureTitle(row), row.folder)}</h3>`,
-    html`<span class="soft small">${file}:${row.cell.line}</span>`,
-  ]
-  return html`<div class="finding" data-results="${row.status}" data-seed="${row.seeds.join()}"><div class="finding-head">${head}</div>
-${row.totals !== '' && html`<p><b>${row.totals}</b></p>`}
-<p class="sentence">${row.cause}</p>
-${row.witness !== '' && html`<details><summary>Witness</summary><pre>${row.witness}</pre></details>`}
-<details><summary>Command to repeat it</summary><pre>${row.repeat}</pre></details></div>`
+/** Draws the first failures whose files were kept. A picture only explains, so the page is written without one that fails. */
+function picturesOf(
+  rows: readonly FailureRow[],
+  filesOf: SuitePageOptions['filesOf'],
+): ReadonlyMap<FailureRow, Markup> {
+  const pictures = new Map<FailureRow, Markup>()
+  for (const [i, row] of rows.entries()) {
+    if (row.folder === undefined || pictures.size === PICTURES_MAX) continue
+    const place = { kind: row.kind, number: i + 1, report: addressOf(`${row.folder}/report.html`) }
+    try {
+      const files = filesOf?.(row.folder)
+      if (files !== undefined) pictures.set(row, failurePicture(files, place))
+    } catch {
+      pictures.set(row, note('The picture is missing, because the files of this run cannot be read.'))
+    }
+  }
+  return pictures
 }

@@ -1,6 +1,6 @@
 /** Builds the rows that all reports of a suite share. Runs with the same cause share a row. */
 
-import { inPlainWords } from '../../harness/core/plain-words.ts'
+import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
 import {
   type CellChange,
   type CellResult,
@@ -18,7 +18,8 @@ import {
   shardText,
 } from '../../harness/core/results/suite-result.ts'
 import { addedTotals } from '../../harness/core/results/totals.ts'
-import { count, counted } from '../format.ts'
+import { capitalized, count, counted } from '../format.ts'
+import type { Row } from '../labelled-rows.ts'
 import { totalsText } from '../total-sentences.ts'
 import { clipped } from '../visible.ts'
 
@@ -34,10 +35,11 @@ const SEEDS_LENGTH = 200
 
 /** The runs of one suite entry that failed alike. The cause, counterexample and command come from one of them. */
 export type FailureRow = Failure & {
+  /** The labelled rows, which begin with the totals. */
+  readonly rows: readonly Row[]
   readonly cell: CellResult
   readonly status: Status
   readonly seeds: readonly number[]
-  readonly totals: string
   readonly folder: string | undefined
   readonly isNew: boolean
   /** The anomalies of these runs that are new since the baseline. The worst one, `kind`, need not be among them. */
@@ -62,14 +64,23 @@ export function failureRows({ cells, changes = [] }: SuiteResult): readonly Fail
       const newKinds = changes
         .filter((each) => each.change === 'new failure' && each.cell === cell.name && kinds.has(each.kind))
         .flatMap(({ kind }) => kind ?? [])
-      const totals = totalsOfRuns(runs)
+      const { failure } = shown
+      const added = totalsOfRuns(runs)
+      const totals = added && `${runs.length > 1 ? `In ${count(runs.length)} runs together: ` : ''}${added}`
+      const seed = runs.length > 1 ? `Seed ${shown.seed}: ` : ''
+      const cause = seed + inPlainWords(failure.cause)
+      const own = failure.rows?.map(({ label, text }) => ({ label, text: withPlainNotation(inPlainWords(text)) }))
       return {
-        ...shown.failure,
-        cause: `${runs.length > 1 ? `Seed ${shown.seed}: ` : ''}${inPlainWords(shown.failure.cause)}`,
+        ...failure,
+        cause,
+        ...(failure.headline && { headline: seed + failure.headline }),
+        rows: [{ label: 'totals', text: totals }, ...(own ?? [{ label: 'cause', text: cause }])].filter(
+          ({ text }) => text,
+        ),
+        repeat: failure.suiteCommand ?? failure.repeat,
         cell,
         status: shown.status,
         seeds: runs.map(({ seed }) => seed),
-        totals: totals && `${runs.length > 1 ? `In ${count(runs.length)} runs together: ` : ''}${totals}`,
         folder: shown.folder,
         isNew: newKinds.length > 0,
         newKinds,
@@ -108,8 +119,9 @@ export function failureTitle({ cell, seeds, kind, isNew, newKinds }: FailureRow)
   return `${cell.name}, ${seedLabel(seeds)}: ${kind}${isNew ? note : ''}`
 }
 
-export function failureText({ cause, witness, repeat }: Failure): string {
-  return [inPlainWords(cause), witness, `Repeat: ${repeat}`].filter((part) => part !== '').join('\n')
+export function failureText({ cause, headline, rows, witness, repeat, suiteCommand = repeat }: Failure): string {
+  const labelled = rows?.map(({ label, text }) => `${capitalized(label)}: ${text}`) ?? [cause]
+  return [headline, ...labelled.map(inPlainWords), witness, `Repeat: ${suiteCommand}`].filter(Boolean).join('\n')
 }
 
 export function suiteTitle({ name, shard }: SuiteResult): string {

@@ -145,6 +145,11 @@ export function linked(text: string, folder: string | undefined): Content {
 }
 
 function link(text: string, path: string): Markup {
+  return html`<a href="${addressOf(path)}">${text}</a>`
+}
+
+/** Returns the relative URL of a path below the suite's page. */
+export function addressOf(path: string): string {
   const segments = path.split('/').map((segment) => encodeURIComponent(segment.toWellFormed()))
-  return html`<a href="./${segments.join('/')}">${text}</a>`
+  return `./${segments.join('/')}`
 }

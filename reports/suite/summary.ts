@@ -1,11 +1,12 @@
 /** Renders the result of a suite in Markdown, for the step summary of a GitHub job. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
-import { counted } from '../format.ts'
+import { capitalized, counted } from '../format.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
 import { markdownTableLines } from '../text/table.ts'
 import { clipped, visible } from '../visible.ts'
 import {
   countText,
+  type FailureRow,
   failureRows,
   failureTitle,
   firstOf,
@@ -30,7 +31,7 @@ export function suiteSummary(result: SuiteResult): string {
   const failed = failures.map((row) => [
     `${STATUS_SYMBOL[row.status]} ${row.status}${row.isNew ? `, **new**: ${plain(row.newKinds.join(', '))}` : ''}`,
     plain(`${row.cell.name}, ${seedLabel(row.seeds)}`),
-    [row.totals, row.cause].filter(Boolean).map(plain).join('<br>'),
+    plain(row.headline ?? row.cause),
   ])
   const notRun = notRunRows(result).map(({ why, count, runs }) => [
     `${STATUS_SYMBOL.incomplete} ${count} not run`,
@@ -50,12 +51,16 @@ export function suiteSummary(result: SuiteResult): string {
     ...sentenceLists(result, MOST).map(
       ({ title, lines }) => `### ${title}\n\n${lines.map((line) => item(title, line)).join('\n')}`,
     ),
-    ...failures
-      .slice(0, MOST)
-      .flatMap((row) => [`### ${plain(failureTitle(row))}`, verbatim(row.witness), 'Repeat:', verbatim(row.repeat)]),
+    ...failures.slice(0, MOST).flatMap(failureBlocks),
     `<details><summary>${counted(cells.length, 'cell')}</summary>\n\n${table(['Result', 'Cell', 'Runs', 'Totals'], all)}\n\n</details>`,
   ]
   return `${clipped(blocks.filter((block) => block !== '').join('\n\n'), SUMMARY_LENGTH)}\n`
+}
+
+function failureBlocks(row: FailureRow): readonly string[] {
+  const rows = row.rows.map(({ label, text }) => `- **${plain(capitalized(label))}:** ${plain(text)}`)
+  const witness = row.witness === '' ? [] : ['Witness:', verbatim(row.witness)]
+  return [`### ${plain(failureTitle(row))}`, rows.join('\n'), 'Repeat:', verbatim(row.repeat), ...witness]
 }
 
 function item(title: string, line: string): string {

@@ -1,8 +1,8 @@
 /** Renders the result of a suite for a terminal. The verdict comes last, because people read a CI log from its end. */
 
+import { quoted } from '../../harness/core/replay-command.ts'
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
-import { againCommand } from '../run-sentences.ts'
 import {
   countText,
   type FailureRow,
@@ -17,15 +17,19 @@ import {
 
 const MOST = 20
 const WIDTH = 78
+const LABEL_WIDTH = 11
 
 export function suiteText(result: SuiteResult, pagePath: string): string {
   const { status, cells } = result
   const out = pagePath.replace(/[^/]*$/, '')
-  const again = ({ repeat, folder }: FailureRow) => againCommand({ replay: repeat }, folder && out + folder)
+  const again = ({ repeat, folder }: FailureRow) => (folder ? `ordeal run ${quoted(out + folder)}` : repeat)
   const failures = failureRows(result).map((row) =>
     block(`${STATUS_SYMBOL[row.status]} ${failureTitle(row)}`, [
-      ...[row.totals, row.cause].filter(Boolean).flatMap((text) => wrapped(text, WIDTH)),
-      `repeat  ${again(row)}`,
+      ...(row.headline === undefined ? [] : wrapped(row.headline, WIDTH)),
+      ...row.rows.flatMap(({ label, text }) =>
+        wrapped(text, WIDTH - LABEL_WIDTH).map((line, i) => (i === 0 ? label : '').padEnd(LABEL_WIDTH) + line),
+      ),
+      'repeat'.padEnd(LABEL_WIDTH) + again(row),
     ]),
   )
   const notRun = notRunRows(result).map(({ why, count, runs }) =>

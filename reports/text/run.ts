@@ -39,6 +39,7 @@ import {
   checkedText,
   effortText,
   expectationText,
+  foundInstead,
   leaderChangesText,
   outcomeOf,
   outcomeText,
@@ -274,7 +275,11 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
     expected === undefined || record.expectationMet === undefined ? word : `${word}, ${met}`,
   )
   const figures = totalsText(totalsOf(record), damagesOf(record))
-  const totals = figures === '' ? [] : rows('totals', figures, paint)
+  const found = foundInstead(record)
+  const totals = [
+    ...(found === '' ? [] : rows('found', `${found}, in place of ${expected}`, paint)),
+    ...(figures === '' ? [] : rows('totals', figures, paint)),
+  ]
   const happened = diagnosis?.headline ?? leadFinding(record)?.sentence
   if (happened === undefined) return [`${verdict}  ${facts}`, ...totals]
   const below = wrapped(facts, WIDTH - 2).map((part) => `  ${part}`)

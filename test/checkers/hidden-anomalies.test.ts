@@ -3,8 +3,10 @@ import { compose, withHiddenAnomalies } from '../../checkers/compose.ts'
 import { FindingList } from '../../checkers/raft/monitor/findings.ts'
 import { changeOf, streamOf } from '../../checkers/watch/declared.ts'
 import { historyOf } from '../../harness/conformance/declared-samples.ts'
+import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
+import { checkRun } from '../../harness/execute/checkers-of-run.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 
 /** Returns the names that a suite sees, and 'undecided' if there may be more. */
@@ -36,6 +38,21 @@ describe('behind a stale read of a plain register', () => {
     ['aborted-read garbage-read lost-update stale-read', [read(9), cas(1, 3), write(4, 'fail'), read(4)]],
   ])('the checker finds %s, even in the eleventh key', (names, rest) => {
     expect(namesIn(historyOf([...OTHER_KEYS, ...STALE, ...rest]), 'plain-register')).toBe(names)
+  })
+
+  it.each([
+    [
+      ['lost-update', 'lost-write'],
+      [write(1), write(2), cas(1, 3), write(4), 'final', read(3)],
+    ],
+    [['lost-update'], [write(1), write(2), cas(1, 3), write(4), 'final', read(4)]],
+    // One final read shows the write, so the other comes from a node that lags.
+    [['lost-update'], [write(1), write(2), cas(1, 3), write(4), 'final', read(3), read(4)]],
+  ])('a run on its own reports %j, if its first violation is a lost update', (names, operations) => {
+    const { schema, model } = workloadNamed('plain-register')
+    const facts = { schema, model, requestedFaults: [], expectsFinalPhase: true }
+    const [{ anomalies }] = checkRun(['linearizability'], historyOf(operations), facts, DEFAULT_BUDGET, {})
+    expect(anomalies.map(({ name }) => name)).toEqual(names)
   })
 })
 

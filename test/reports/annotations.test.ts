@@ -32,6 +32,6 @@ describe("a suite's annotations for GitHub", () => {
   it('keep the command that repeats a run when a witness is too long', () => {
     const [{ message }] = gitHubAnnotations(suite([cell('long', 'failed', 'a line\n'.repeat(1_000))]))
     expect(message).toHaveLength(4096)
-    expect(message).toMatch(/^a cause\n.*…\nRepeat: ordeal run --seed 1$/s)
+    expect(message).toMatch(/^Cause: a cause\n.*…\nRepeat: ordeal run --seed 1$/s)
   })
 })

@@ -29,8 +29,15 @@ function found(clients: readonly Anomaly[], nodes: readonly Anomaly[], violatedK
 describe('the findings of a run', () => {
   it('merge the same anomaly on many keys into one finding, and attach the anomalies seen inside the nodes', () => {
     const stale = ['k1', 'k2', 'k3'].map((key) => anomaly('stale-read', key))
-    expect(found(stale, [inside('states-differ'), inside('leader-lacks-committed-entry')])).toEqual([
-      ['stale-read k1', 2, 3, ['leader-lacks-committed-entry', 'states-differ']],
+    expect(found(stale, [inside('log-mismatch'), inside('voted-twice')])).toEqual([
+      ['stale-read k1', 2, 3, ['voted-twice', 'log-mismatch']],
+    ])
+  })
+
+  it('begin with an anomaly seen inside the nodes if it names the run', () => {
+    expect(found([anomaly('stale-read', 'k1')], [inside('log-mismatch'), inside('states-differ')])).toEqual([
+      ['states-differ ', 0, 1, ['log-mismatch']],
+      ['stale-read k1', 0, 1, []],
     ])
   })
 

@@ -119,14 +119,14 @@ describe('junit.xml', () => {
 
   it('includes the sentence of the anomaly and the replay command in a failure', () => {
     const [failure] = elements(parseXml(junitReport(invalid)), 'failure')
-    expect(failure?.attributes['type']).toBe('stale-read')
-    expect(failure?.attributes['message']).toContain('Process 902 read 701 of key r7')
+    expect(failure?.attributes['type']).toBe('lost-write')
+    expect(failure?.attributes['message']).toContain('Write 951 of key r9')
     expect(failure?.text).toContain(`Replay: ${invalid.replay}`)
   })
 
   it('still describes the anomaly when an invalid run passes because it was expected', () => {
     const [out] = elements(parseXml(junitReport(expecting(invalid, true))), 'system-out')
-    expect(out?.text).toContain('within what was expected (invalid:stale-read): Process 902')
+    expect(out?.text).toContain('within what was expected (invalid:stale-read): Write 951')
   })
 
   it('escapes markup and control characters that come from the run', () => {

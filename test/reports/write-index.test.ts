@@ -37,7 +37,7 @@ describe('the index of runs', () => {
     symlinkSync('a', join(root, 'latest'))
     const page = written()
     expect(rows(page).map(([verdict, found]) => [verdict, found])).toEqual([
-      ['✗ invalid', 'An acknowledged write was loststale-read, nonlinearizable, lost-write'],
+      ['✗ invalid', 'An acknowledged write was lostlost-write, stale-read, nonlinearizable'],
       ['✓ valid', 'held'],
       ['✓ valid', 'Nothing wrong'],
     ])

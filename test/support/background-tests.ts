@@ -22,7 +22,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/generator/*',
   'harness/run/{written-plan,store/earlier-records,directed/closing-reads,directed/stall}',
   'harness/scenario/scenario-options',
-  'harness/suite/{error-after-stall,hidden-losses}',
+  'harness/suite/{error-after-stall,hidden-losses,one-name}',
   'harness/workloads/*',
   'nemesis/**/*',
   'reports/{raft-diagnosis,truth/truth,html/page,html/timeline}',

@@ -3,19 +3,18 @@
 import { appendFileSync, existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { gitHubAnnotations } from '../../../reports/suite/annotations.ts'
-import { suiteSummary } from '../../../reports/suite/summary.ts'
 import { suiteText } from '../../../reports/suite/text.ts'
 import { INDEX_FILE } from '../../../reports/write-index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
 import type { Shard, SuiteResult } from '../../core/results/suite-result.ts'
 import { displayPath } from '../../execute/display-path.ts'
-import { pasteable } from '../../execute/pasteable.ts'
+import { commandOfPages, pasteable } from '../../execute/pasteable.ts'
 import { readParsed } from '../../run/store/reader.ts'
 import { withComparison, withOldFailuresPassed } from '../../suite/baseline.ts'
 import { type Baseline, parseBaseline } from '../../suite/baseline-file.ts'
 import { combine } from '../../suite/combine.ts'
 import type { SuiteJournal } from '../../suite/journal.ts'
-import { baselineFile, RESULT_FILE, resultJson, writeResultFiles } from '../../suite/result-files.ts'
+import { baselineFile, pasteableSummary, RESULT_FILE, resultJson, writeResultFiles } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
 import { openPage } from '../terminal/open-page.ts'
 import { annotate, MESSAGES, print, printMessage } from '../terminal/output.ts'
@@ -67,8 +66,9 @@ export function publish(
   print(json === true ? resultJson(result) : pasteable(suiteText(result, displayPath(join(out, INDEX_FILE)))))
   // A single shard writes no annotations and no step summary, because `ordeal merge` does that once for all shards.
   if (result.shard === undefined) {
-    if (process.env['GITHUB_ACTIONS'] === 'true') gitHubAnnotations(result).forEach(annotate)
-    addStepSummary(suiteSummary(result))
+    if (process.env['GITHUB_ACTIONS'] === 'true')
+      gitHubAnnotations(result, (text) => pasteable(text, commandOfPages())).forEach(annotate)
+    addStepSummary(pasteableSummary(result))
   }
   if (options.open) openPage(join(out, INDEX_FILE))
   return EXIT_CODES[result.status]

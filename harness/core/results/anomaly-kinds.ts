@@ -44,7 +44,7 @@ const KINDS = [
   { headline: 'An expired lease came back', names: ['expired-lease-returned'] },
   { headline: 'A deposed leader wrote to the resource', names: ['stale-effect'] },
   { headline: 'Two nodes led at the same time', names: ['overlap', 'leaders-remain'] },
-  { headline: 'One of two concurrent updates was lost', names: ['lost-update'] },
+  { headline: 'An update overwrote another that it had not seen', names: ['lost-update'] },
   { headline: 'A write that had failed took effect', names: ['aborted-read', 'failed-write-committed'] },
   { headline: 'A client read a value that nobody wrote', names: ['garbage-read'] },
   { headline: 'A message was delivered that nobody had published', names: ['unexpected', 'unexpected-message'] },

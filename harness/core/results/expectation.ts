@@ -1,10 +1,12 @@
 /** Compares what was found with what `--expect` asked for. */
 import { doubtsOf } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
+import { expectedText } from '../option-values.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
-import { ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
+import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
 import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
+import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
 
 type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals'>>
@@ -17,6 +19,31 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return anomaly === undefined ? !areOnlyAssertions(kinds) : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
+/** Returns a sentence such as 'Expected invalid:lost-write, but the verdict is invalid (stale-read).' */
+export function comparisonText(
+  expected: Expectation,
+  verdict: Verdict,
+  kinds: readonly string[],
+  isMet = false,
+): string {
+  const names = verdict === 'valid' ? [] : [...new Set(kinds)].filter((kind) => !ANOMALY_GROUPS.has(kind))
+  const found = `the verdict is ${verdict}${names.length === 0 ? '' : ` (${names.join(', ')})`}`
+  return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.`
+}
+
+/** Returns what a report calls the findings of a run: its anomalies, beginning with its name, or else the codes of its doubts. */
+export function foundNames(record: Checked): readonly string[] {
+  const broken = rankedIn(record)
+  return broken.length === 0 ? expectableIn(record) : broken.map(({ name }) => name)
+}
+
+/** Works like `brokenIn`, but begins with the anomaly that names a run. An attempt keeps its order, since its facts name it. */
+export function rankedIn(record: Checked): readonly Grouped<Fact | Anomaly>[] {
+  if (record.facts !== undefined) return brokenIn(record)
+  const first = namingAnomaly(record.results)?.name
+  return brokenIn(record).toSorted((a, b) => Number(b.name === first) - Number(a.name === first) || byRank(a, b))
+}
+
 /** Returns the names of a run's anomalies and refuted facts, including those that earlier releases gave them. */
 export function kindsOf(record: Checked): readonly string[] {
   return brokenIn(record).flatMap(namesOf)
@@ -27,9 +54,13 @@ export function expectableIn(record: Checked): readonly string[] {
   const broken = brokenIn(record)
   if (broken.length === 0) return doubtsOf(record).map(({ code }) => code)
   const groups = new Set(broken.flatMap(({ group }) => group ?? []))
+  const names = broken.flatMap(namesOf)
   // A directed scenario may prove a loss from the nodes' logs, and then only its totals have it.
-  if (record.totals?.lost?.count) groups.add(ANY_LOSS)
-  return [...broken.flatMap(namesOf), ...groups]
+  const isCounted = Boolean(record.totals?.lost?.count)
+  if (isCounted) groups.add(ANY_LOSS)
+  // The totals of a set call a lost element a lost write too.
+  const hasLostWrite = (isCounted && record.totals?.noun === 'write') || names.includes('lost-element')
+  return [...names, ...(hasLostWrite && !names.includes('lost-write') ? ['lost-write'] : []), ...groups]
 }
 
 /**

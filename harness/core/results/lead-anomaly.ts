@@ -1,6 +1,6 @@
 /**
- * Chooses the anomaly that a report explains first. The code that records the nodes' logs and messages for the report
- * focuses on the same anomaly, so that all parts of the report agree.
+ * Chooses the anomaly that gives a run its name, and the one that its report explains first. The code that records the nodes' logs
+ * and messages for the report focuses on the same anomaly, so that all parts of the report agree.
  */
 
 import type { Anomaly, CheckResult } from '../verdict.ts'
@@ -8,12 +8,34 @@ import { severityOf } from './anomaly-kinds.ts'
 import { ASSERTIONS } from './assertion.ts'
 import { PROOFS } from './totals.ts'
 
+type Ranked = Pick<Anomaly, 'name' | 'wasHidden'>
+
+/**
+ * Orders anomalies, the worst first. Every run looks for a hidden loss, but only some look for other hidden anomalies. Those come
+ * last, or else a run would have another name in a suite than on its own.
+ */
+export function byRank(a: Ranked, b: Ranked): number {
+  const isExtra = ({ name, wasHidden }: Ranked) => Number(wasHidden === true && name !== 'lost-write')
+  return (
+    isExtra(a) - isExtra(b) ||
+    severityOf(a.name) - severityOf(b.name) ||
+    Number(a.wasHidden === true) - Number(b.wasHidden === true)
+  )
+}
+
+/** Returns the anomaly that names a run in the terminal, on its page, in its JUnit file and in a suite. */
+export function namingAnomaly(results: readonly CheckResult[]): Anomaly | undefined {
+  return headlineResults(results)
+    .flatMap(({ anomalies }) => anomalies)
+    .sort(byRank)[0]
+}
+
 /**
  * Returns the worst anomaly that client operations show, since a reader can follow it without knowing the nodes'
  * internals. If there is no such anomaly, returns the worst of all.
  */
 export function leadAnomaly(anomalies: readonly Anomaly[]): Anomaly | undefined {
-  const worstFirst = anomalies.toSorted((a, b) => severityOf(a.name) - severityOf(b.name))
+  const worstFirst = anomalies.toSorted(byRank)
   return worstFirst.find(({ ops }) => ops.length > 0) ?? worstFirst[0]
 }
 

@@ -59,10 +59,16 @@ export type Failure = {
    * those of an earlier result (the baseline).
    */
   readonly kind: string
+  /** The headline and the rows as one paragraph. */
   readonly cause: string
+  readonly headline?: string
+  /** The labelled rows of the run's report, and what the suite adds to them. The results of earlier releases lack them. */
+  readonly rows?: readonly { readonly label: string; readonly text: string }[]
   readonly witness: string
   /** The command that repeats the run. */
   readonly repeat: string
+  /** A shorter command for the same, which needs the suite's file. */
+  readonly suiteCommand?: string
 }
 
 /** A run that reached a verdict. */
@@ -74,7 +80,7 @@ export type JudgedRun = {
   readonly failure?: Failure
   /** The names of the anomalies and findings, or else the verdict. Absent for an expected result. A passed run lists only known bugs. */
   readonly found?: readonly string[]
-  /** Maps a name in `found` to the one that a baseline of release 0.4 has for the same anomalies, if it differs. */
+  /** Maps a name in `found` to the one that a baseline of an earlier release has for the same anomalies, if it differs. */
   readonly formerNames?: { readonly [name: string]: string }
   /** If set, a checker or a directed scenario reached no verdict, so the run may have more anomalies than were found. */
   readonly isUndecided?: true

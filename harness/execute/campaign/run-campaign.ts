@@ -13,6 +13,7 @@ import { EnvironmentError } from '../../core/errors.ts'
 import type { CampaignRecord, FailingSeed } from '../../core/results/campaign-record.ts'
 import { totalsOf } from '../../core/results/totals.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
+import { withoutHidden } from '../../run/judge/lost-write.ts'
 import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { writeRunReports } from '../write-reports.ts'
@@ -105,7 +106,10 @@ function keepSeed(
     const folder = displayPath(kept.directory)
     const diagnosis = diagnosisOf(kept.record, kept.history)
     if (diagnosis === undefined) return { folder }
-    const { headline, what, why, names } = diagnosis
+    const { headline, what, why } = diagnosis
+    // `--expect` also accepts the anomaly that had hidden a loss.
+    const hiding = diagnosisOf({ ...kept.record, results: withoutHidden(kept.record.results) }, kept.history)
+    const names = [...new Set([...diagnosis.names, ...(hiding?.names ?? [])])]
     const totals = totalsText(totalsOf(kept.record))
     return { folder, cause: { headline, totals, what, ...(why !== undefined && { why }), anomalies: names } }
   } catch (error) {

@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compose } from '../../../checkers/compose.ts'
+import { compose, withHiddenLoss } from '../../../checkers/compose.ts'
 import type { CaseParts } from '../../campaign/case-parts.ts'
 import { recordOf, scenarioOf } from '../../campaign/case-record.ts'
 import { decodePrints, EventPrints, encodePrints } from '../../campaign/event-prints.ts'
@@ -16,6 +16,7 @@ import { runCase } from '../../campaign/run-case.ts'
 import { withoutTurns } from '../../campaign/turns.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
+import type { Workload } from '../../contracts/workload.ts'
 import { type Case, parseCase } from '../../core/case.ts'
 import type { History } from '../../core/history/history.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
@@ -27,6 +28,7 @@ import type { RunRecord } from '../../core/results/record.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { circumstancesOf, judge, seenByTheRun, withInside } from '../../run/judge/judge.ts'
+import { isNamedByHidden, withoutHidden, withoutProof } from '../../run/judge/lost-write.ts'
 import { runFacts } from '../../run/judge/run-facts.ts'
 import { storeFailures } from '../../run/store/failures.ts'
 import { readParsed, type StoredRun } from '../../run/store/reader.ts'
@@ -82,13 +84,27 @@ export function keepCase(
     startedAt: startedAt.toISOString(),
     replay: replayOf(store.directory),
   }
-  const record = { ...recordOf(planned, name, run, circumstances), scenario }
-  const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
+  const declared = declaredBy(parts, planned)
+  const checked = { ...recordOf(planned, name, run, circumstances), scenario, declared }
+  const record = { ...checked, results: withLossOfCase(checked, run.history, parts.workload) }
+  const eventsOf = (results: RunRecord['results']) => recordInside(planned, run, { ...record, results }, parts)
+  const first = record.verdict === 'invalid' ? eventsOf(withoutHidden(record.results)) : undefined
+  const second = isNamedByHidden(record.results, first) ? eventsOf(record.results) : undefined
+  const inside = second ? withoutProof(second) : first
   const whole = {
-    ...withRecheck({ ...record, declared: declaredBy(parts, planned) }, run.history, parts.workload),
+    ...withRecheck(record, run.history, parts.workload),
     ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
   }
   return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }
+}
+
+/** The result of a case keeps the anomalies that its seed has always had. Its record also names a loss behind them. */
+function withLossOfCase(
+  { scenario, declared, results }: Pick<RunRecord, 'scenario' | 'declared' | 'results'>,
+  history: History,
+  workload: Workload,
+): RunRecord['results'] {
+  return withHiddenLoss(results, history, runFacts(scenario, workload, undefined, declared))
 }
 
 function replayOf(directory: string): string {
@@ -112,7 +128,8 @@ export function judgeStoredCase(
     { finalReads: planned.finalReads && hasEnded(result), isolation: runFacts(scenario, workload).isolation },
   )
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
-  return judge(scenario, history, results, circumstancesOf(record))
+  const named = withLossOfCase({ ...record, scenario, results }, history, workload)
+  return judge(scenario, history, named, circumstancesOf(record))
 }
 
 function wholeCase(json: unknown): Case {

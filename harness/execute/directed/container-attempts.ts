@@ -25,6 +25,7 @@ import { undoLater } from '../../runtime/host/cleanup.ts'
 import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
 import { type Observer, sharingOf } from '../observer.ts'
+import { commandOfPages } from '../pasteable.ts'
 import { prepareCluster } from '../prepare-cluster.ts'
 import { ownVersions } from '../version.ts'
 import { Waits } from '../waits.ts'
@@ -107,7 +108,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // 3. Make the record from the stored files, as `ordeal check` does.
   onStep('judging')
   const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
-  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history), observer)
+  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
   return { record, folder: displayPath(store.directory) }
 }
 

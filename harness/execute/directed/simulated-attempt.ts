@@ -30,6 +30,7 @@ import type { SimObserver } from '../../runtime/sim/observer.ts'
 import { displayPath } from '../display-path.ts'
 import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
+import { commandOfPages } from '../pasteable.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attempts.ts'
@@ -107,7 +108,11 @@ export function simulateAndKeep(
     store.close()
   }
   const record = recordOf(finished)
-  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, finished.evidence.history), observer)
+  warnOfUnwritten(
+    store.directory,
+    writeScriptReports(store.directory, record, finished.evidence.history, commandOfPages()),
+    observer,
+  )
   return { record, folder: displayPath(store.directory) }
 }
 

@@ -94,7 +94,7 @@ export type Page = {
 }
 
 export type Browser = {
-  readonly location: { readonly hash: string }
+  readonly location: { readonly hash: string; readonly href: string }
   readonly history: { replaceState(state: null, title: string, address: string): void }
   readonly devicePixelRatio: number
   readonly navigator: { readonly clipboard?: { writeText(text: string): Promise<void> } }

@@ -8,6 +8,7 @@ import { niceAtLeast, scaleTop, ticks } from '../axis.ts'
 import { constantMarkup } from '../markup.ts'
 import * as address from './address.ts'
 import * as choosing from './choosing.ts'
+import * as commands from './commands.ts'
 import * as decode from './decode.ts'
 import * as draw from './draw.ts'
 import * as frame from './frame.ts'
@@ -25,7 +26,7 @@ import * as start from './start.ts'
 
 const FUNCTIONS = [
   { count, duration, threeDigits, niceAtLeast, scaleTop, ticks },
-  ...[address, choosing, decode, draw, frame, inspector, latency, layout, moves],
+  ...[address, choosing, commands, decode, draw, frame, inspector, latency, layout, moves],
   ...[navigation, operations, panels, pointing, processLanes, reading, start],
 ].flatMap((file) => Object.entries<(...parts: never[]) => unknown>(file))
 

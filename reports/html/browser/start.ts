@@ -13,6 +13,7 @@ import type { Operations, PageOp, Shown, Witness } from './operations.ts'
 export type BrowserParts = DrawParts &
   typeof import('./address.ts') &
   typeof import('./choosing.ts') &
+  typeof import('./commands.ts') &
   typeof import('./decode.ts') &
   typeof import('./draw.ts') &
   typeof import('./inspector.ts') &
@@ -46,14 +47,7 @@ export type Charts = {
 
 export function start(page: Page, browser: Browser, parts: BrowserParts): void {
   page.documentElement.classList.add('scripted')
-  for (const button of page.querySelectorAll('[data-copy]')) {
-    button.addEventListener('click', () => {
-      const text = page.getElementById(button.dataset['copy'] ?? '')?.textContent ?? ''
-      void browser.navigator.clipboard?.writeText(text).then(() => {
-        button.textContent = 'Copied'
-      })
-    })
-  }
+  parts.startCommands(page, browser)
   // The operations are unpacked only when the timeline is first shown, so that the verdict does not wait for them.
   let started: Promise<Charts> | undefined
   const timeline = () => {

@@ -42,7 +42,7 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
 const REFUTED_SHOWN = 4
 
 /** Returns the banner's title and explanation. A violation that a checker found overrides the scenario's own passing assertions. */
-function headlineOf(record: ScriptRecord): readonly [headline: string, meaning: string] {
+export function attemptHeadline(record: ScriptRecord): readonly [headline: string, meaning: string] {
   const { outcome, verdict, facts, violations = [] } = record
   const anomalies = record.results.flatMap((result) => result.anomalies)
   if (areOnlyAssertions(anomalies.map(({ name }) => name)))
@@ -85,7 +85,7 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
     tag('setting', clipped(setting, 60)),
   ])
   const subtitle = [scriptTitle(record), settings]
-  const [headline, meaning] = headlineOf(record)
+  const [headline, meaning] = attemptHeadline(record)
   const missed = whyNotReached(record)
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [

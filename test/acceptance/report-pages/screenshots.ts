@@ -5,7 +5,6 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { ordeal, ROOT } from '../support/ordeal.ts'
 import { animatedPng } from './animated-png.ts'
@@ -42,7 +41,7 @@ const PICTURES = {
     until: '.key:below(#lanes)',
   },
   outage: { command: DEAF, until: '.served' },
-  suite: { command: 'suite suite.yaml', status: 1, page: 'suite/index.html', until: '#runs' },
+  suite: { command: 'suite suite.yaml', status: 1, page: 'suite/index.html', until: '#failures' },
   guarantees: {
     command:
       'guarantees leader-crash-after-commit:small confirmed-message-survives:packets acknowledged-record-survives:packets --system etcd,rabbitmq,kafka',
@@ -79,7 +78,9 @@ async function take(tab, name, { command, status = 0, page = 'latest/report.html
   writeFileSync(join(folder, 'suite.yaml'), SUITE)
   const ran = ordeal(command, folder)
   assert.equal(ran.status, status, `ordeal ${command} exited with ${ran.status} in ${folder}.\n${ran.stderr}`)
-  await tab.goto(pathToFileURL(join(folder, 'runs', page)).href)
+  // A page that is opened as a file puts the paths of this machine into its commands. No request leaves the browser.
+  await tab.route('**/*', (route) => route.fulfill({ path: join(folder, 'runs', page) }))
+  await tab.goto('http://localhost/')
   if (click !== undefined) {
     await tab.getByText(click).first().click()
     await tab.locator('#timeline-time', { hasText: /^At / }).waitFor()

@@ -3,6 +3,7 @@
  * and the statistics.
  */
 import { describe, expect, it } from 'vitest'
+import { rechecksOf } from '../../../checkers/checker-recheck.ts'
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { LOG_SCHEMA } from '../../../harness/workloads/log-schema.ts'
@@ -50,6 +51,24 @@ describe('the log checker', () => {
       'inconsistent-offsets 0,1,2,3',
     ])
   })
+
+  it.each([
+    ['2 send 9 @0\nfinal\n3 seek 0-1 9', 1],
+    // The record that was replaced had not been acknowledged.
+    ['final\n3 seek 0-1 1', 0, '0 send 1 @0\n2 send 9 info\n1 poll 0-1 9'],
+    // Without final polls, either record may be the one that stays.
+    ['2 send 9 @0\n3 seek 0-1 9\nfinal', 0],
+  ])(
+    'reports lost-write for a record that consumers had seen exactly if it counts it as lost: %j',
+    (rest, lost, start) => {
+      const text = `${start ?? '0 send 1 @0\n1 poll 0-1 1'}\n${rest}`
+      const run = { ...RUN, expectsFinalPhase: true }
+      const result = check(text, run)
+      const losses = result.anomalies.filter(({ name }) => name === 'lost-write')
+      expect([result.totals.lost, losses]).toMatchObject([lost, Array(lost).fill({ restates: 'inconsistent-offsets' })])
+      expect(rechecksOf(logChecker, result, logHistory(text), run)).toMatchObject([{ opinion: 'agrees' }])
+    },
+  )
 
   it('reports both garbage-read and aborted-read for a value that was polled before its send and after that send failed', () => {
     expect(found('1 poll 0-1 7\n0 send 7 fail\n2 poll 0-1 7')).toEqual([

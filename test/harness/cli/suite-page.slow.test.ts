@@ -1,7 +1,9 @@
 /** Runs one suite with real defects, and reads its result as CI and as a person would. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { ordealHere } from '../../support/ordeal-command.ts'
@@ -51,6 +53,51 @@ describe('a suite with a known stale read', { timeout: 300_000 }, () => {
     ['--fail-on-new', 2],
   ])('is merged with %s to the exit code %i', async (options, exitCode) => {
     expect(await command(`merge ~/shards --out ~/again ${options}`)).toMatchObject({ exitCode })
+  })
+
+  it('has a short command in its summary, and the labelled rows of the failure', () => {
+    const summary = readFileSync(join(folder, 'out/summary.md'), 'utf8')
+    expect(summary).toContain('| no fsync, seed 1 | ')
+    expect(summary).toMatch(/- \*\*Why:\*\* .*Deliberate defect.*\n- \*\*Next:\*\* /)
+    expect(summary).toContain(`ordeal suite ${folder}/a.yaml --only 'no fsync' --seeds 1 --out runs/repeat\n`)
+  })
+
+  it('is merged without the picture of a run whose files are damaged', async () => {
+    cpSync(join(folder, 'shards'), join(folder, 'damaged'), { recursive: true })
+    for (const path of globSync(join(folder, 'damaged/**/history.jsonl'))) writeFileSync(path, 'no history\n')
+    expect(await command('merge ~/damaged --out ~/undrawn')).toMatchObject({ exitCode: 1 })
+    expect(readFileSync(join(folder, 'undrawn/index.html'), 'utf8')).toMatch(/<dt>Why.*The picture is missing/s)
+  })
+
+  it('has pictures, and commands that work from a copy of the result', needs(BROWSER), async () => {
+    const copy = join(folder, "it's 100% elsewhere")
+    cpSync(join(folder, 'out'), copy, { recursive: true })
+    const browser = await launchBrowser()
+    onTestFinished(() => browser.close())
+    const tab = await browser.newPage()
+    await tab.goto(pathToFileURL(join(copy, 'index.html')).href)
+    expect(await tab.locator('#failures dt').allTextContents()).toEqual(
+      expect.arrayContaining(['Totals', 'Why', 'Next']),
+    )
+    expect(await tab.locator('#failures figure svg:visible').count()).toBeGreaterThan(0)
+    const commands = await tab.locator('code[data-folder]').allTextContents()
+    await tab.click('#failures h3 a')
+    await tab.waitForSelector('html.scripted')
+    commands.push(...(await tab.locator('code[data-folder]').allTextContents()))
+    // A shell reads each command, as it would when a user pastes it.
+    const wordsOf = (line) =>
+      String(execFileSync('sh', ['-c', `printf '%s\\n' ${line}`]))
+        .trimEnd()
+        .split('\n')
+    const [{ folder: run }] = JSON.parse(readFileSync(join(copy, 'result.json'), 'utf8')).cells[2].runs
+    expect(commands.map((line) => wordsOf(line).slice(-2))).toEqual(
+      ['run', 'run', 'shrink'].map((verb) => [verb, join(copy, run)]),
+    )
+    const again = await ordealHere([...wordsOf(commands[0]).slice(-2), '--out', join(folder, 'repeated')])
+    expect([again.exitCode, again.stdout]).toEqual([1, expect.stringContaining('anomaly: lost-write')])
+    // A page that a server shows keeps its paths, which begin in the folder of the result.
+    for (const page of ['index.html', `${run}/report.html`])
+      expect(readFileSync(join(copy, page), 'utf8')).toContain(`ordeal run ${run}</code>`)
   })
 
   it('has an accessible page that filters, sorts, and links to runs that link back', needs(BROWSER), async () => {

@@ -60,7 +60,9 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
         .join(),
     ).toBe('incomplete,failed,failed,failed,passed,failed')
     expect(stderr.match(/^! etcd none, seed 1/gm)).toHaveLength(2)
-    expect(stderr).toMatch(/^::error file=a.yaml,line=7,title=skew%3A 1%25%2C or so.*::.*%0ARepeat: ordeal run /m)
+    expect(stderr).toMatch(
+      /^::error file=a.yaml,line=7,title=skew%3A 1%25%2C or so.*::.*%0ARepeat: .*ordeal suite .* --seeds 1 /m,
+    )
     expect(read('step.md')).toMatch(/3 not run \| etcd none, seeds 1..3 \| no container engine answers.*Witness/s)
     expect(JSON.parse(read('out/code-quality.json'))[0].location).toEqual({ path: 'a.yaml', lines: { begin: 7 } })
     const junit = parseXml(read('out/junit.xml'))

@@ -48,8 +48,10 @@ it('a row of several seeds says that its totals are a sum, and whose cause it sh
   const result = await gate([A], undefined, { figures: { totals } })
   const [cell] = result.cells
   const [row] = failureRows({ ...result, cells: [{ ...cell, runs: [...cell.runs, { ...cell.runs[0], seed: 2 }] }] })
-  expect([row.totals, row.cause]).toEqual([expect.stringMatching(/^In 2 runs together: 10 writes/), 'Seed 1: '])
-  expect(failureRows(result)).toMatchObject([{ totals: expect.stringMatching(/^5 writes/), cause: '' }])
+  expect([row.rows[0].text, row.cause]).toEqual([expect.stringMatching(/^In 2 runs together: 10 writes/), 'Seed 1: '])
+  expect(failureRows(result)).toMatchObject([
+    { rows: [{ label: 'totals', text: expect.stringMatching(/^5 writes/) }], cause: '' },
+  ])
 })
 
 it('the title of a failure calls only its new anomalies new', async () => {

@@ -25,6 +25,8 @@ const RESULTS = {
   gone: found({ name: 'lost-write', formerName: 'nonlinearizable' }),
   hidden: found({ name: 'lost-update', sentence: 'both won', ops: [3, 4], wasHidden: true }),
   lost: found({ name: 'lost-write', formerName: 'stale-read' }),
+  restated: found({ name: 'lost-write', restates: 'inconsistent-offsets' }),
+  offsets: found({ name: 'inconsistent-offsets' }),
   message: found({ name: 'lost-message' }),
   ofPlugin: found({ name: 'order-gone', damage: 'lost' }),
   twice: found({ name: 'duplicate-effect' }),
@@ -141,6 +143,19 @@ it.each([
   expect(combine([journal(names, listing('stale-read lost-write'))]).status).toBe(status)
   expect(combine([withOldFailuresPassed(journal(names), baselineOf('lost stale'))]).status).toBe(status)
 })
+
+it.each([
+  ['restated offsets', 'passed'],
+  ['restated offsets lost', 'failed'],
+])(
+  'where release 0.6 accepted inconsistent offsets, a run with the results "%s" has the status %s',
+  (names, status) => {
+    expect(combine([journal(names, listing('inconsistent-offsets'))]).status).toBe(status)
+    const { cells, ...baseline } = baselineOf('offsets')
+    const identified = { ...baseline, cells: [{ ...cells[0], identity: { subject: 'a', exact: 'a' } }] }
+    expect(combine([withOldFailuresPassed(journal(names), identified)]).status).toBe(status)
+  },
+)
 
 describe('the name of a group of anomalies', () => {
   it.each([

@@ -134,7 +134,7 @@ describe('ordeal/vitest, installed from the packed tarball', () => {
       const { text } = runVitest('matrix.test.ts', { ORDEAL_SHARD: '2/2' })
       expect(text).toMatch(/3 failed \| 1 passed \| 2 skipped/)
       expect(text).toMatch(/^::error file=.*line=4,.*Expected invalid, but the verdict is valid/m)
-      expect(text).toMatch(/^::error file=.*seed 2,line=2,.*Expected invalid, but the verdict is valid/m)
+      expect(text).toMatch(/^::error file=.*seed 2,line=2,.*Expected: invalid, but the verdict is valid/m)
       expect(text).toMatch(/^::error file=.*line=3,.*Valid values: .*leader-crash-after-commit/m)
     },
     3 * MINUTE_MS,

@@ -87,6 +87,9 @@ describe.each(PAGES)('the page of the %s run', (_, text) => {
   })
 })
 
+const staleReadOf = (page: string) =>
+  page.split('<article').find((part) => part.includes('<summary><b>stale-read</b>')) ?? ''
+
 describe('the HTML report of a run', () => {
   it('shows the verdict as both a headline and a symbol', () => {
     for (const [text, word, symbol] of [
@@ -143,18 +146,18 @@ describe('the HTML report of a run', () => {
   })
 
   it('draws the faults that overlap a witness, and names a fault in a folded gap only in the text', () => {
-    const [first = ''] = invalid.split('<article').slice(1)
-    const [picture = ''] = first.split('<summary>')
+    const [, picture = ''] = staleReadOf(invalid).split('<summary>')
     expect(picture).toContain('>partition leader (n3)</text>')
     expect(picture).not.toContain('kill')
-    const lost = first.split('<summary>').find((part) => part.startsWith('<b>lost-write'))
+    const lost = invalid.split('<article').find((part) => part.includes('<h3>lost-write'))
     expect(lost).not.toContain('>kill leader (n2)</text>')
     expect(lost).toContain('kill leader (n2) 6.050–11.000 s')
   })
 
   it('draws concurrent operations on the same key in a pale colour, and omits those on other keys', () => {
-    const [first = ''] = invalid.split('<article').slice(1)
-    const pale = [...first.matchAll(/<title>([^<]*)<\/title><rect class="pale"/g)].map(([, title]) => title ?? '')
+    const pale = [...staleReadOf(invalid).matchAll(/<title>([^<]*)<\/title><rect class="pale"/g)].map(
+      ([, title]) => title ?? '',
+    )
     expect(pale.length).toBeGreaterThanOrEqual(5)
     for (const title of pale) expect(title).toContain('key r7')
   })

@@ -92,9 +92,9 @@ describe('in a browser', needs(BROWSER), () => {
     it('shares its range and cursor with the charts and the log lines, and filters by the chosen key', async () => {
       await openRun(invalidRun(), sampleLog(66))
       const beforeCursor = () => expect.poll(() => tab.locator('#timeline-log p:has(+ hr)').textContent(), WAIT)
-      await beforeCursor().toContain('line 30 ')
-      await tab.locator('#timeline-log p', { hasText: 'line 33 ' }).click()
-      await text('time').toBe('At 33.000000\u00a0s')
+      await beforeCursor().toContain('line 62 ')
+      await tab.locator('#timeline-log p', { hasText: 'line 60 ' }).click()
+      await text('time').toBe('At 60.000000\u00a0s')
       const cursors = await tab
         .locator('.charts-cursor')
         .evaluateAll((all) => all.map((each) => each.getBoundingClientRect().x))
@@ -119,7 +119,7 @@ describe('in a browser', needs(BROWSER), () => {
       await expect
         .poll(() => tab.url(), WAIT)
         .toMatch(/#timeline\?witness=0&key=\w+&text=9&from=[\d.]+&to=[\d.]+&op=\d+$/)
-      const seen = async () => [await tab.locator('.inspector').textContent(), await axis()]
+      const seen = async () => [await tab.locator('.inspector').innerText(), await axis()]
       const address = tab.url()
       const before = await seen()
       await tab.goto('about:blank')
