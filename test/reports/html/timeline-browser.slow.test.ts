@@ -119,7 +119,7 @@ describe('in a browser', needs(BROWSER), () => {
       await expect
         .poll(() => tab.url(), WAIT)
         .toMatch(/#timeline\?witness=0&key=\w+&text=9&from=[\d.]+&to=[\d.]+&op=\d+$/)
-      const seen = async () => [await tab.locator('.inspector').innerText(), await axis()]
+      const seen = async () => [await tab.locator('.inspector').allInnerTexts(), await axis()]
       const address = tab.url()
       const before = await seen()
       await tab.goto('about:blank')
