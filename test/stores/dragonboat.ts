@@ -1,4 +1,4 @@
-/** A store of lists on lni/dragonboat, whose library logs from the threads that do its work. */
+/** A store on lni/dragonboat, whose library logs from the threads that do its work. */
 import { defineSystem, httpClient } from 'ordeal'
 
 export default defineSystem({
@@ -9,5 +9,10 @@ export default defineSystem({
     environment: { NAME: node.address, PEERS: nodes.map(({ address }) => address).join() },
     data: ['/data'],
   }),
-  client: httpClient({ read: 'GET /kv/{key}', append: 'POST /append/{key} {value}', status: 'GET /status' }),
+  client: httpClient({
+    read: 'GET /kv/{key}',
+    write: 'PUT /kv/{key} {value}',
+    append: 'POST /append/{key} {value}',
+    status: 'GET /status',
+  }),
 })

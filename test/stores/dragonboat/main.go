@@ -1,4 +1,4 @@
-// A store of lists on lni/dragonboat, which is built with http.go of docs/examples/raft. Reads use the library's ReadIndex.
+// A store of registers and lists on lni/dragonboat, which is built with http.go of docs/examples/raft. Reads use the library's ReadIndex.
 package main
 
 import (
@@ -17,28 +17,44 @@ import (
 
 const shard = 1
 
-// lists needs no lock, because the library never runs an update beside another call.
-type lists map[string][]json.RawMessage
+// state needs no lock, because the library never runs an update beside another call.
+type state struct {
+	Values map[string]json.RawMessage
+	Lists  map[string][]json.RawMessage
+}
 
-func (l lists) Update(entry statemachine.Entry) (statemachine.Result, error) {
+func newState() *state {
+	return &state{map[string]json.RawMessage{}, map[string][]json.RawMessage{}}
+}
+
+func (s *state) Update(entry statemachine.Entry) (statemachine.Result, error) {
 	var o operation
 	err := json.Unmarshal(entry.Cmd, &o)
-	l[o.Key] = append(l[o.Key], o.Value)
+	if o.F == "append" {
+		s.Lists[o.Key] = append(s.Lists[o.Key], o.Value)
+	} else {
+		s.Values[o.Key] = o.Value
+	}
 	return statemachine.Result{}, err
 }
 
-func (l lists) Lookup(key any) (any, error) { return slices.Clone(l[key.(string)]), nil }
-
-func (l lists) SaveSnapshot(to io.Writer, _ statemachine.ISnapshotFileCollection, _ <-chan struct{}) error {
-	return json.NewEncoder(to).Encode(l)
+func (s *state) Lookup(key any) (any, error) {
+	if list, found := s.Lists[key.(string)]; found {
+		return slices.Clone(list), nil
+	}
+	return s.Values[key.(string)], nil
 }
 
-func (l lists) RecoverFromSnapshot(from io.Reader, _ []statemachine.SnapshotFile, _ <-chan struct{}) error {
-	clear(l)
-	return json.NewDecoder(from).Decode(&l)
+func (s *state) SaveSnapshot(to io.Writer, _ statemachine.ISnapshotFileCollection, _ <-chan struct{}) error {
+	return json.NewEncoder(to).Encode(s)
 }
 
-func (lists) Close() error { return nil }
+func (s *state) RecoverFromSnapshot(from io.Reader, _ []statemachine.SnapshotFile, _ <-chan struct{}) error {
+	*s = *newState()
+	return json.NewDecoder(from).Decode(s)
+}
+
+func (*state) Close() error { return nil }
 
 func start(id uint64) *dragonboat.NodeHost {
 	members := map[uint64]string{}
@@ -52,7 +68,7 @@ func start(id uint64) *dragonboat.NodeHost {
 		ShardID: shard, ReplicaID: id, ElectionRTT: 10, HeartbeatRTT: 1, CheckQuorum: true, PreVote: true,
 		SnapshotEntries: 1000, CompactionOverhead: 100,
 	}
-	create := func(_, _ uint64) statemachine.IStateMachine { return lists{} }
+	create := func(_, _ uint64) statemachine.IStateMachine { return newState() }
 	if err := host.StartReplica(members, false, create, replica); err != nil {
 		log.Fatal(err)
 	}
