@@ -1,10 +1,10 @@
 /** Describes the steps of a service's test, with their damage, the mistake to which it points, and the fix. */
 import type { RunRecord } from '../harness/core/results/record.ts'
-import type { ServiceMistake, TriedStep } from '../harness/core/results/service.ts'
+import type { LossCause, ServiceMistake, TriedStep } from '../harness/core/results/service.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
 import { SERVICE_STEPS, type StepName } from '../harness/core/service.ts'
 import { damageText } from './crash-points.ts'
-import { capitalized, counted } from './format.ts'
+import { capitalized, count, counted } from './format.ts'
 import { amountText } from './total-sentences.ts'
 
 /** Each cause continues "a service that". A broker's own fix replaces the general one. */
@@ -17,6 +17,14 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   'ignored-error': ['gives an input up although storing its result has failed'],
   rejects: ['rejects inputs, which the broker then drops'],
   transient: ['uses queues or messages that are not durable', 'Make its queues and messages durable.'],
+  'skips-unfinished': [
+    'takes an input for done after an attempt that stored only a part of it',
+    'Note an input as done in the transaction of its result, or after its last write. If it comes again before that, repeat all writes.',
+  ],
+  'drops-at-shutdown': [
+    'gives up unfinished inputs when it shuts down',
+    'At SIGTERM, stop consuming, finish the inputs that were fetched, and commit or acknowledge only those that are finished.',
+  ],
   'starts-at-latest': ['starts at the end of a partition that has no commit yet', 'Start at the oldest input.'],
   stuck: ['keeps running after a fault, but no longer does its work', 'Subscribe again after an error, or exit.'],
   'unsafe-send': ['does not wait until its messages are stored', "Wait for the server's acknowledgement of each send."],
@@ -27,6 +35,8 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   ],
 }
 const USUAL_FIX = 'Commit or acknowledge an input only after its result is stored.'
+
+const NO_CAUSE = 'no known cause'
 
 const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: string] } = {
   disconnect: ["reset the service's connections", 'outputs'],
@@ -58,12 +68,65 @@ export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text
   return { text: parts.filter(Boolean).join(', ') || 'reached', tone }
 }
 
-export function adviceOn(
-  { mistake }: TriedStep,
+/** The records of 0.6.0 have one mistake for all losses of a step. */
+export function lossCauses({ causes, lost, mistake }: TriedStep): readonly LossCause[] {
+  if (causes !== undefined || lost.length === 0) return causes ?? []
+  return [{ ...(mistake && mistake !== 'stuck' && { mistake }), inputs: lost, trail: [] }]
+}
+
+/** Returns a text such as 'ignored-error (10), no known cause (2)'. It is empty if the step did no forbidden damage. */
+export function causesText(step: TriedStep): string {
+  const causes = lossCauses(step)
+  if (causes.length === 0) return step.mistake === 'not-idempotent' ? step.mistake : ''
+  const amount = ({ length }: readonly number[]) => (causes.length === 1 ? '' : ` (${count(length)})`)
+  return causes.map(({ mistake = NO_CAUSE, inputs }) => mistake + amount(inputs)).join(', ')
+}
+
+function mistakesIn(step: TriedStep): readonly ServiceMistake[] {
+  const all = [...lossCauses(step).map(({ mistake }) => mistake), step.mistake, step.stuckNs !== undefined && 'stuck']
+  return [...new Set(all)].filter((mistake): mistake is ServiceMistake => Boolean(mistake))
+}
+
+/** Returns the advice on each mistake that first shows in this step, unless `serviceCause` gives it for this anomaly. */
+export function furtherAdvice(step: TriedStep, record: RunRecord, anomaly: string | undefined): readonly string[] {
+  const steps = fixedSteps(record)
+  const earlier = [
+    ...mistakesBehind(record, anomaly).keys(),
+    ...steps.slice(0, steps.indexOf(step)).flatMap(mistakesIn),
+  ]
+  const fixes = earlier.map((mistake) => mistake && fixOf(mistake, record))
+  return mistakesIn(step)
+    .filter((mistake) => !earlier.includes(mistake))
+    .map((mistake) => [pointsTo(mistake), fixOf(mistake, record)].filter((text) => !fixes.includes(text)).join(' '))
+}
+
+/** Returns how many inputs each mistake has harmed. Those of the anomaly's worst step come first. */
+function mistakesBehind(
   record: RunRecord,
-): { readonly cause: string; readonly fix: string } | undefined {
-  if (mistake === undefined) return undefined
-  return { cause: `This points to a service that ${MISTAKES[mistake][0]}.`, fix: fixOf(mistake, record) }
+  anomaly: string | undefined,
+): ReadonlyMap<ServiceMistake | undefined, number> {
+  const worst = worstStep(record, anomaly)
+  if (worst === undefined) return new Map()
+  if (anomaly !== 'lost-input') return new Map([[anomaly === 'stuck-service' ? 'stuck' : 'not-idempotent', 1]])
+  const causes = [...new Set([worst, ...(record.app?.steps ?? [])])].flatMap(lossCauses)
+  const byMistake = [...Map.groupBy(causes, ({ mistake }) => mistake)]
+  return new Map(byMistake.map(([mistake, same]) => [mistake, same.flatMap(({ inputs }) => inputs).length]))
+}
+
+function pointsTo(mistake: ServiceMistake | undefined): string {
+  if (mistake === undefined) return 'The run does not show which mistake is behind this.'
+  return `This points to a service that ${MISTAKES[mistake][0]}.`
+}
+
+function causesSentence(counts: ReturnType<typeof mistakesBehind>): string {
+  const [only] = counts.keys()
+  if (counts.size === 1) return pointsTo(only)
+  const parts = [...counts].map(([mistake, inputs]) =>
+    mistake === undefined
+      ? `${count(inputs)} with ${NO_CAUSE}`
+      : `${count(inputs)} because the service ${MISTAKES[mistake][0]}`,
+  )
+  return `The run's losses differ: ${parts.join('; ')}.`
 }
 
 export function fixOf(mistake: ServiceMistake, { declared }: RunRecord): string {
@@ -91,18 +154,19 @@ export function serviceCause(
 ): { readonly why: string; readonly next: string } | undefined {
   const step = worstStep(record, anomaly)
   if (step === undefined) return undefined
-  const { cause = 'The run does not show which mistake is behind this.', fix } = adviceOn(step, record) ?? {}
+  const mistakes = mistakesBehind(record, anomaly)
+  const fixes = new Set([...mistakes.keys()].flatMap((mistake) => (mistake ? fixOf(mistake, record) : [])))
   const why = [
     step.name !== 'faults' && `${occasionOf(step)} (${stepOutcome(step, record).text}).`,
-    step.stuckNs !== undefined && 'New inputs gave results again only after ordeal had restarted the instances.',
-    cause,
+    anomaly === 'stuck-service' && 'New inputs gave results again only after ordeal had restarted the instances.',
+    causesSentence(mistakes),
     step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
   ]
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
       : `Look for input ${step.lost[0]} in the instances' logs. ${USUAL_FIX}`
-  return { why: why.filter(Boolean).join(' '), next: fix ?? search }
+  return { why: why.filter(Boolean).join(' '), next: [...fixes].join(' ') || search }
 }
 
 function occasionOf({ name, outcome }: TriedStep): string {

@@ -14,9 +14,11 @@ import { startKeeper } from '../runtime/local/local-cluster.ts'
 import { localWatch } from '../runtime/local/local-watch.ts'
 import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
+import { idsIn } from './ids.ts'
 import { type AppProgram, type Instance, type InstanceParts, prepareInstance } from './instance.ts'
 import { portsWithInstances } from './ports.ts'
 import { noteProgramSecrets } from './program-secrets.ts'
+import { Trails } from './trails.ts'
 
 /** A first commit that follows the first result within this time shows no timer. */
 const PROMPT_COMMIT_MS = 1_000
@@ -43,6 +45,12 @@ export class App {
   /** The interpreter of plans shares this list, which grows with each call of `add`. */
   readonly names: string[] = []
   readonly feeds: Feed[] = []
+  readonly #isInput = (id: number): boolean => this.feeds.some(({ ledger }) => ledger.inputs.has(id))
+  readonly trails: Trails = new Trails({
+    has: this.#isInput,
+    isOpen: (id) => this.feeds.some(({ ledger }) => ledger.isOpen(id)),
+    namedBy: (message) => this.feeds[0]?.inputs.inputsIn?.(message) ?? idsIn(message, this.#isInput),
+  })
   /** It aborts when the application is stopped, and with it every wait. */
   readonly signal: AbortSignal
   /** `stop` undoes what this list has. */
@@ -167,7 +175,8 @@ export class App {
       logs,
       watch: servers.watch,
       follow: () => this.traffic?.follow() ?? UNREAD,
-      isInput: (id) => this.feeds.some(({ ledger }) => ledger.inputs.has(id)),
+      isInput: this.#isInput,
+      trails: this.trails,
       made: this.made,
       signal: this.signal,
     }

@@ -150,6 +150,7 @@ export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
     }
   }
   const calm = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
+  ledger.usualResults = Math.max(1, calm.resultsEach)
   if (calm.resultsEach > 1 && service.forbidsDuplicates)
     throw new UsageError(
       'NOT_TOGETHER',

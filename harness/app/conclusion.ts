@@ -9,10 +9,10 @@ import type { ServiceRecord, TriedStep } from '../core/results/service.ts'
 import { APP } from '../core/service.ts'
 import { type Anomaly, concluded } from '../core/verdict.ts'
 import type { Observed } from '../observers/run-observer.ts'
+import { blameSteps } from './blame.ts'
 import type { Calm } from './calm-phase.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
-import { mistakeOf } from './mistakes.ts'
 import type { ServiceTest } from './service-test.ts'
 import { notShownBySetup, setupDoubts, setupWarnings } from './setup.ts'
 import type { StepRunner } from './steps.ts'
@@ -37,34 +37,23 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
     quietMs,
     patienceMs,
   }
-  const anomalies = app.steps.flatMap(({ stuckNs }) => (stuckNs === undefined ? [] : stuck(stuckNs, patienceMs)))
+  const stuckNs = app.steps.find((step) => step.stuckNs !== undefined)?.stuckNs
+  const anomalies = stuckNs === undefined ? [] : [stuck(stuckNs, patienceMs)]
   const doubts =
     calm.doubt === undefined ? [...setupDoubts(service), ...steps.doubts] : [withPlaces(calm.doubt, tested)]
   return {
     fields: { app },
-    warnings: calm.doubt === undefined ? warningsOf(tested) : [],
+    warnings: calm.doubt === undefined ? warningsOf(tested, app) : [],
     notChecked: calm.doubt === undefined ? notCheckedIn(tested) : [],
     causes: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
   }
 }
 
 function stepsWithDamage({ service, steps, load }: Tested, history: History): readonly TriedStep[] {
-  const { app, broker, feed, forbidsDuplicates } = service
-  const { ledger } = feed
-  ledger.blame(steps.lastIndex, Infinity)
-  const damaged = damagedInputs(history, { effects: effectRulesOf(app.scenario.settings, true) })
+  service.feed.ledger.blame(steps.lastIndex, Infinity)
+  const damaged = damagedInputs(history, { effects: effectRulesOf(service.app.scenario.settings, true) })
   const lost = damaged.flatMap(({ kind, number }) => (kind === 'lost' ? number : []))
-  const twice = [...ledger.inputs.values()].filter(({ id, results }) => id > load.afterId && results > 1)
-  const blamed = steps.tried.map((step, i) => ({
-    ...step,
-    lost: lost.filter((id) => ledger.inputs.get(id)?.missingSince === i),
-    twice: twice.flatMap(({ id, twiceSince }) => (twiceSince === i ? id : [])),
-  }))
-  const evidence = { steps: blamed, habits: broker.habits(), forbidsDuplicates, firstOfSpare: feed.firstOfSpare }
-  return blamed.map((step) => {
-    const mistake = mistakeOf(step, evidence)
-    return { ...step, ...(mistake && { mistake }) }
-  })
+  return blameSteps(service, steps.tried, lost, load.afterId)
 }
 
 function stuck(stuckNs: number, patienceMs: number): Anomaly {
@@ -92,7 +81,7 @@ function withPlaces(doubt: Doubt, tested: Tested): Doubt {
     : { ...doubt, sentence: `${doubt.sentence}; such inputs went to ${listed(places)}` }
 }
 
-function warningsOf(tested: Tested): readonly string[] {
+function warningsOf(tested: Tested, { steps }: ServiceRecord): readonly string[] {
   const { app, broker } = tested.service
   const dead = placesOfMissing(tested, tested.load.afterId).filter(({ kind }) => kind === 'dead')
   return [
@@ -102,6 +91,9 @@ function warningsOf(tested: Tested): readonly string[] {
       ({ place, count }) =>
         `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,
     ),
+    broker.habits().includes('transient') &&
+      !steps.some(({ causes }) => causes?.some(({ mistake }) => mistake === 'transient')) &&
+      'The service uses an exclusive queue, or queues or messages that are not durable. What waits there is lost with its connection or the brokers.',
     broker.habits().includes('leader-acks') &&
       'The service takes a result for stored when only the leader has it. A failover can then lose results, which the steps do not force.',
     app.instances.some(({ ignoredSigterm }) => ignoredSigterm) &&

@@ -1,6 +1,7 @@
 /** Gives the application new inputs at a steady pace, sends each of them once, and notes which have had their results. */
 import { randomInt } from 'node:crypto'
 import type { Completion } from '../contracts/client.ts'
+import type { Message } from '../contracts/service-support.ts'
 import { sleep, until } from '../contracts/until.ts'
 import { messageOf } from '../core/errors.ts'
 import { IDS } from './ids.ts'
@@ -21,6 +22,8 @@ export type Inputs = {
   send(id: number, partition: number): Promise<Completion>
   /** Returns the id in each result so far. `isAtEnd` says that nothing which was written before this call can still appear. */
   results(): Promise<{ readonly ids: readonly number[]; readonly isAtEnd: boolean }>
+  /** Returns the inputs that a message names, if a search for their ids may not find them. */
+  inputsIn?(message: Message): readonly number[]
   /** Does the slow part of a send in advance, so that a backlog can be sent at once. */
   prepare?(id: number): Promise<void>
   /** This is called before the first input. Without an answer, the inputs count as one partition. */
@@ -44,6 +47,8 @@ export class Feed {
   /** Why the last send failed, and why the last read of the results did. */
   sendProblem: string | undefined
   readProblem: string | undefined
+  /** The last time at which a send failed, as it does while the brokers are away. */
+  failedMs = 0
   /** The start of the last read that succeeded, and of the last one that reached the end. */
   readMs = 0
   completeMs = 0
@@ -128,6 +133,7 @@ export class Feed {
     const completion = await this.inputs.send(id, partition)
     this.sendProblem = completion.type === 'ok' ? undefined : completion.error?.message
     if (completion.type === 'ok') this.ledger.noteAccepted(input)
+    else this.failedMs = performance.now()
     return completion
   }
 

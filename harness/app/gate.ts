@@ -3,8 +3,10 @@ import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
 import { frameSplitter } from '../contracts/split-frames.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
+import type { Tap, TracedRequest } from './trails.ts'
 
-type Waiting = ServiceRequest & { readonly frame: Buffer }
+type Framed = ServiceRequest & { readonly frame: Buffer }
+type Waiting = Framed & { readonly traced: TracedRequest | undefined }
 
 /** `mayBeOvertaken` says that a commit may pass all that waits. */
 type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean; consumes: boolean }
@@ -51,16 +53,15 @@ export class Gate {
   }
 
   /** Returns the stream for one connection. What it holds when the connection ends is dropped, as if it had never been sent. */
-  pass(reader: RequestReader): Transform {
-    const framesOf = frameSplitter((bytes) => reader.lengthOf(bytes))
+  pass(reader: RequestReader, tap?: Tap): Transform {
+    const requestsOf = requestSplitter(reader)
     const take = async (chunk: Buffer): Promise<void> => {
-      for (const frame of framesOf(chunk)) {
-        const request = reader.read(frame)
+      for (const request of requestsOf(chunk)) {
         if (!request.continues) this.counts[request.kind] += 1
         this.firstMs[request.kind] ??= performance.now()
         connection.consumes ||= request.kind === 'consume'
         if (request.after !== undefined) await request.after
-        this.#offer(connection, { ...request, frame })
+        this.#offer(connection, { ...request, traced: tap?.trace(request, request.frame) })
       }
     }
     const forget = () => this.#connections.delete(connection)
@@ -73,12 +74,16 @@ export class Gate {
     })
     const connection: Connection = { stream, waiting: [], mayBeOvertaken: true, consumes: false }
     this.#connections.add(connection)
+    stream.on('reply', (bytes: Buffer) => {
+      for (const message of reader.deliveredIn?.(bytes) ?? []) tap?.noteDelivery(message)
+    })
     return stream.once('close', forget)
   }
 
   #offer(connection: Connection, request: Waiting): void {
     const { kind, continues, mayOvertakeOutputs = false, frame } = request
     const { waiting, stream } = connection
+    if (stream.destroyed) return
     // The rest of a request that has begun to pass must follow it.
     const holds = continues ? [] : this.#holdsOn(kind).filter(({ spared }) => !spared.has(connection))
     for (const hold of holds) hold.held += 1
@@ -86,6 +91,7 @@ export class Gate {
     if (holds.length > 0 || !(isFirst || (mayOvertakeOutputs && connection.mayBeOvertaken))) {
       connection.mayBeOvertaken = (isFirst || connection.mayBeOvertaken) && kind === 'outputs'
       waiting.push(request)
+      request.traced?.note('held')
       if (kind === 'commits' && holds.length === 0) this.#spare(connection)
       return
     }
@@ -93,6 +99,7 @@ export class Gate {
       this.counts.commitsPassed += 1
       if (!isFirst) this.counts.overtaking += 1
     }
+    request.traced?.note('passed')
     stream.push(frame)
   }
 
@@ -105,5 +112,25 @@ export class Gate {
 
   #holdsOn(kind: ServiceRequest['kind']): readonly Hold[] {
     return [...this.#holds.values()].filter((hold) => hold.kind === kind)
+  }
+}
+
+/** Joins the frames of a request, because its input's id may be in the last one. Another frame between them ends the joining. */
+function requestSplitter(reader: RequestReader): (chunk: Buffer) => Generator<Framed> {
+  const framesOf = frameSplitter((bytes) => reader.lengthOf(bytes))
+  let parts: Framed[] = []
+  function* flush(): Generator<Framed> {
+    const [first] = parts
+    const frames = parts.map(({ frame }) => frame)
+    parts = []
+    if (first !== undefined) yield frames.length === 1 ? first : { ...first, frame: Buffer.concat(frames) }
+  }
+  return function* (chunk) {
+    for (const frame of framesOf(chunk)) {
+      const request = reader.read(frame)
+      if (!request.continues) yield* flush()
+      parts.push({ ...request, frame })
+      if (!request.isUnfinished) yield* flush()
+    }
   }
 }

@@ -17,3 +17,20 @@ export function idsIn({ body, key, headers }: Message, isInput: (id: number) => 
 export function mentionsIn(text: string): readonly number[] {
   return [...text.matchAll(ID_IN_TEXT).map(([, id]) => Number(id))]
 }
+
+/** Returns the inputs whose ids a request has, as text or as integers. */
+export function idsInRequest(bytes: Buffer, isInput: (id: number) => boolean): readonly number[] {
+  if (isTlsRecord(bytes)) return []
+  const ids = new Set(mentionsIn(bytes.toString('latin1')).filter(isInput))
+  const add = (id: number) => id >= IDS.min && isInput(id) && ids.add(id)
+  for (let at = 0; at + 4 <= bytes.length; at++) {
+    add(bytes.readInt32BE(at))
+    add(bytes.readInt32LE(at))
+  }
+  return [...ids]
+}
+
+/** The random bytes of a TLS record would sooner or later look like an id. */
+export function isTlsRecord([type = 0, majorVersion]: Buffer): boolean {
+  return type >= 20 && type <= 23 && majorVersion === 3
+}

@@ -4,6 +4,7 @@ import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { FollowedInstance } from '../contracts/service-support.ts'
 import { sleep, until } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
+import { BROKERS } from '../core/results/service.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 import { Entrances } from '../runtime/entrances/entrances.ts'
 import type { UndoList } from '../runtime/host/cleanup.ts'
@@ -16,6 +17,7 @@ import { takesConnections } from '../runtime/takes-connections.ts'
 import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
 import { DatabaseReader } from './database.ts'
 import { Gate } from './gate.ts'
+import type { Trails } from './trails.ts'
 
 /** To exit after an error is a correct design, so an instance is started again after this time, as a supervisor would do. */
 const RESTART_MS = 1_000
@@ -42,6 +44,7 @@ export type InstanceParts = AppProgram & {
   readonly watch: WatchCluster | undefined
   readonly follow: () => FollowedInstance
   readonly isInput: (id: number) => boolean
+  readonly trails: Trails
   /** A temporary folder, and the run's folder of logs. */
   readonly folder: string
   readonly logs: string
@@ -54,6 +57,7 @@ type Own = {
   readonly server: LocalServer
   readonly gate: Gate
   readonly database: DatabaseReader
+  readonly trails: Trails
   readonly followed: FollowedInstance
   readonly entrances: readonly Entrances[]
   readonly folder: string
@@ -63,7 +67,7 @@ type Own = {
 
 /** Opens the entrances of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
-  const { command, env = {}, advertising, watch, made } = parts
+  const { command, env = {}, advertising, watch, made, trails } = parts
   const gate = new Gate()
   const followed = parts.follow()
   const allText = [command, ...Object.values(env)].join(' ')
@@ -73,15 +77,15 @@ export async function prepareInstance(name: string, index: number, parts: Instan
     watch,
     requests() {
       gate.counts.toServers += 1
-      return gate.pass(followed.reader())
+      return gate.pass(followed.reader(), trails.tap(name, BROKERS))
     },
   })
   made.add(async () => toBrokers.close())
   const database = new DatabaseReader(parts.isInput)
   const toDatabases = await Entrances.open(databases, {
-    requests() {
+    requests({ host, port }) {
       gate.counts.toDatabases += 1
-      return gate.pass(database)
+      return gate.pass(database, trails.tap(name, `${host}:${port}`))
     },
   })
   made.add(async () => toDatabases.close())
@@ -110,7 +114,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
   const entrances = [toBrokers, toDatabases]
-  return new Instance({ server, gate, database, followed, entrances, folder, port, readyOnce }, parts.signal)
+  return new Instance({ server, gate, database, trails, followed, entrances, folder, port, readyOnce }, parts.signal)
 }
 
 export class Instance {
@@ -185,18 +189,21 @@ export class Instance {
 
   async kill(): Promise<void> {
     this.#shouldRun = false
+    this.#own.trails.noteOnInstance(this.name, 'killed')
     await this.server.kill()
     await this.#cleanedUp
   }
 
   async shutDown(): Promise<void> {
     this.#shouldRun = false
+    this.#own.trails.noteOnInstance(this.name, 'terminated')
     if (!(await this.server.shutDown(GRACE_MS))) this.ignoredSigterm = true
     await this.#cleanedUp
   }
 
   /** Resets its connections, and returns their number. */
   disconnect(onlyWriters: boolean): number {
+    if (!onlyWriters || this.gate.heldWriters.length > 0) this.#own.trails.noteOnInstance(this.name, 'reset')
     if (onlyWriters)
       return this.gate.heldWriters.map((stream) => stream.destroy(new Error('ordeal resets the connection'))).length
     return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
@@ -211,7 +218,8 @@ export class Instance {
   async #afterExit(): Promise<void> {
     const isOwnExit = this.#shouldRun
     if (isOwnExit) this.exits += 1
-    this.#cleanedUp = this.#cleanUp()
+    if (isOwnExit) this.#own.trails.noteOnInstance(this.name, 'exited')
+    this.#cleanedUp = this.#cleanUp().finally(() => this.#own.trails.forgetProcess(this.name))
     await Promise.all([this.#cleanedUp, isOwnExit && sleep(RESTART_MS, this.#signal)])
     if (isOwnExit && this.#shouldRun) await this.start()
   }

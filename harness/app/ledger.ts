@@ -27,6 +27,8 @@ export class Ledger {
   withoutResultsMs = 0
   changedMs = 0
   slowestMs = 0
+  /** Each input has this many results even without a fault, so only a further one is a step's duplicate. */
+  usualResults = 1
   /** For each partition in use, its newest input with a result, and the time at which it last had a new result. */
   readonly #partitions = new Map<number, { handledId: number; movedMs: number }>()
   #recentMs: number[] = []
@@ -81,6 +83,11 @@ export class Ledger {
     return this.#recentMs.length
   }
 
+  isOpen(id: number): boolean {
+    const input = this.inputs.get(id)
+    return input?.results === 0 && input.missingSince === undefined
+  }
+
   missingBetween(afterId: number, lastId = Infinity): readonly Input[] {
     return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
   }
@@ -88,7 +95,7 @@ export class Ledger {
   /** Blames this step for the duplicates, and the missing results up to `lastId`, that no earlier step was blamed for. */
   blame(step: number, lastId: number): void {
     for (const input of this.missingBetween(0, lastId)) input.missingSince ??= step
-    for (const input of this.inputs.values()) if (input.results > 1) input.twiceSince ??= step
+    for (const input of this.inputs.values()) if (input.results > this.usualResults) input.twiceSince ??= step
   }
 
   #noteResult(input: Input, nowMs: number): void {

@@ -1,34 +1,75 @@
-/** Infers the service's mistake from the step in which the damage happened, from the steps without any, and from its own requests. */
-import type { Habit, ServiceMistake, TriedStep } from '../core/results/service.ts'
+/** Infers why an input was lost from what the relays saw of that input. The service's habits only choose among causes that fit it. */
+import { BROKERS, type Habit, type InputEvent, type ServiceMistake, type TriedStep } from '../core/results/service.ts'
 
 export type Evidence = {
-  readonly steps: readonly TriedStep[]
+  readonly step: TriedStep['name']
   readonly habits: readonly Habit[]
-  readonly forbidsDuplicates: boolean
-  /** The first input of the partition that was empty until all instances were down. */
-  readonly firstOfSpare: number | undefined
+  /** The kinds of event that the relays can see. */
+  readonly seen: ReadonlySet<InputEvent['what']>
+  /** This many requests name an input that is handled without a fault. It is 0 if the ids cannot be seen. */
+  readonly usualRequests: number
+  readonly deliveryLimit: number
+  /** The input went to the partition that was empty until all instances were down. */
+  readonly isOfSpare: boolean
 }
 
-export function mistakeOf(step: TriedStep, evidence: Evidence): ServiceMistake | undefined {
-  if (step.stuckNs !== undefined) return 'stuck'
-  if (step.lost.length > 0) return causeOfLoss(step, evidence)
-  return evidence.forbidsDuplicates && step.twice.length > 0 ? 'not-idempotent' : undefined
+/** `last` has the events since the last delivery, and only those of the instance that got it. */
+type Attempts = { readonly earlier: readonly InputEvent[]; readonly last: readonly InputEvent[] }
+
+export function causeOfLoss(events: readonly InputEvent[], evidence: Evidence): ServiceMistake | undefined {
+  const { seen, isOfSpare, deliveryLimit } = evidence
+  const deliveries = events.filter(({ what }) => what === 'delivered')
+  const delivery = deliveries.at(-1)
+  if (delivery === undefined) {
+    if (isOfSpare && !events.some(isRequest)) return 'starts-at-latest'
+    return seen.has('delivered')
+      ? habitOf(evidence, 'transient')
+      : causeOfGivingUp({ earlier: [], last: events }, evidence)
+  }
+  const earlier = events.slice(0, events.lastIndexOf(delivery))
+  const last = events.slice(earlier.length).filter(({ instance }) => instance === delivery.instance)
+  if (indexIn(last, 'rejected') >= 0) return 'rejects'
+  const isStillOwed = seen.has('acknowledged') && indexIn(last, 'acknowledged') < 0 && !habitOf(evidence, 'auto-ack')
+  if (isStillOwed) return deliveries.length >= deliveryLimit ? 'rejects' : habitOf(evidence, 'transient')
+  return causeOfGivingUp({ earlier, last }, evidence)
 }
 
-function causeOfLoss({ name, lost, commitsPassed }: TriedStep, evidence: Evidence): ServiceMistake | undefined {
-  const { steps, habits, firstOfSpare } = evidence
-  const habit = (...suspects: readonly Habit[]) => suspects.find((each) => habits.includes(each))
-  if (firstOfSpare !== undefined && lost.includes(firstOfSpare)) return 'starts-at-latest'
-  if (name === 'kill-brokers' && habit('transient')) return 'transient'
-  if (habit('auto-ack')) return 'auto-ack'
-  if (habit('no-confirms') && commitsPassed > 0) return 'no-confirms'
-  // Rejections are the suspect once any step has lost more inputs than the service acknowledged during its hold.
-  if (habit('rejects') && steps.some((each) => each.lost.length > each.commitsPassed)) return 'rejects'
-  if (habit('no-confirms')) return 'no-confirms'
-  // A kill leaves no time to mishandle an error, so the inputs were given up before it.
-  if (name === 'kill-before-output') return habit('timed-commits') ?? 'early-commit'
-  const atKill = steps.find((each) => each.name === 'kill-before-output' && each.outcome === 'reached')
-  if (atKill !== undefined && atKill.lost.length > 0) return causeOfLoss(atKill, evidence)
-  if (name === 'kill-brokers' && habit('leader-acks')) return 'leader-acks'
-  return atKill !== undefined && (name === 'disconnect' || name === 'kill-brokers') ? 'ignored-error' : undefined
+/** The service gave the input up, although its result is missing. */
+function causeOfGivingUp({ earlier, last }: Attempts, evidence: Evidence): ServiceMistake | undefined {
+  const passed = last.filter(({ what }) => what === 'passed').length
+  const blocked = last.slice(last.findLastIndex(({ what }) => what === 'passed') + 1).find(isRequest)
+  if (blocked === undefined && passed > 0 && passed >= evidence.usualRequests) return causeOfVanishing(evidence)
+  if (habitOf(evidence, 'auto-ack')) return 'auto-ack'
+  const ack = indexIn(last, 'acknowledged')
+  const error = indexIn(last, 'failed', 'reset')
+  // A request that passed after the error may have been a retry, or the next statement.
+  if (error >= 0 && error < ack) return indexIn(last.slice(error, ack), 'passed') < 0 ? 'ignored-error' : undefined
+  const sigterm = indexIn(last, 'terminated')
+  if (sigterm >= 0 && (sigterm < ack || ack < 0)) return 'drops-at-shutdown'
+  if (blocked === undefined && earlier.some(isRequest)) return 'skips-unfinished'
+  // Without a view of the acknowledgement, only a kill shows that it came before any error.
+  const isCutShort =
+    ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || indexIn(last, 'killed', 'exited') >= 0
+  if (!isCutShort) return evidence.usualRequests === 0 ? causeOfVanishing(evidence) : undefined
+  const isPublish = blocked?.place === BROKERS || evidence.usualRequests === 0
+  if (isPublish && habitOf(evidence, 'no-confirms')) return 'no-confirms'
+  return habitOf(evidence, 'timed-commits') ?? 'early-commit'
+}
+
+/** Every request of the input has passed the relay, so its result was lost behind it. */
+function causeOfVanishing(evidence: Evidence): ServiceMistake | undefined {
+  const mayHaveDied = evidence.step === 'kill-brokers' || evidence.step === 'faults'
+  return mayHaveDied ? habitOf(evidence, 'transient', 'no-confirms', 'leader-acks') : habitOf(evidence, 'no-confirms')
+}
+
+function habitOf({ habits }: Evidence, ...suspects: readonly Habit[]): Habit | undefined {
+  return suspects.find((each) => habits.includes(each))
+}
+
+function indexIn(events: readonly InputEvent[], ...wanted: readonly InputEvent['what'][]): number {
+  return events.findIndex(({ what }) => wanted.includes(what))
+}
+
+function isRequest({ place }: InputEvent): boolean {
+  return place !== undefined
 }

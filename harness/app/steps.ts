@@ -29,13 +29,16 @@ const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
   'kill-before-commit': 'commits',
 }
 
-type Step = { -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake'>]: TriedStep[field] }
+/** A step whose damage is not known yet. */
+export type BegunStep = {
+  -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake' | 'causes'>]: TriedStep[field]
+}
 
 /** Waits until the service works again after the step with this index. */
 export type AwaitRecovery = (step: number, signal: AbortSignal) => Promise<Recovery>
 
 export class StepRunner implements ServiceSteps {
-  readonly tried: Step[] = []
+  readonly tried: BegunStep[] = []
   readonly warnings: string[] = []
   /** Why the service does not work, once that is so. */
   failure: Doubt | undefined
@@ -59,15 +62,19 @@ export class StepRunner implements ServiceSteps {
   async run(names: readonly StepName[], given: StepStage): Promise<void> {
     const stage = { ...given, over: AbortSignal.any([this.#app.signal, given.over]) }
     const steps = names.map(
-      (name): Step => ({ name, outcome: 'not-tried', why: 'the run ended first', commitsPassed: 0, overtaking: 0 }),
+      (name): BegunStep => ({
+        name,
+        outcome: 'not-tried',
+        why: 'the run ended first',
+        commitsPassed: 0,
+        overtaking: 0,
+      }),
     )
     this.tried.push(...steps)
     try {
       for (const [i, step] of steps.entries()) {
         this.doing = `step ${i + 1} of ${steps.length}: ${STEP_TITLES[step.name as StepName]}`
-        // Each further step might have to wait out the same standstill.
-        if (this.failure !== undefined || steps.some(({ stuckNs }) => stuckNs !== undefined))
-          step.why = 'the service had stopped working'
+        if (this.failure !== undefined) step.why = 'the service had stopped working'
         else await this.#try(step, stage)
       }
     } catch (error) {
@@ -102,7 +109,7 @@ export class StepRunner implements ServiceSteps {
     ]
   }
 
-  async #try(step: Step, stage: StepStage): Promise<void> {
+  async #try(step: BegunStep, stage: StepStage): Promise<void> {
     const before = passedIn(this.#app)
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
     const why = await this.#injectFaults(step, stage)
@@ -122,7 +129,7 @@ export class StepRunner implements ServiceSteps {
   }
 
   /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #injectFaults(step: Step, stage: StepStage): Promise<string | undefined> {
+  async #injectFaults(step: BegunStep, stage: StepStage): Promise<string | undefined> {
     const app = this.#app
     const held = HELD[step.name]
     if (held === 'outputs' && !app.areResultsRelayed && hasOwnConnections(app))
@@ -133,7 +140,7 @@ export class StepRunner implements ServiceSteps {
     return isSuspect ? PARTLY_RELAYED : why
   }
 
-  async #holdAndHit(step: Step, stage: StepStage): Promise<string | undefined> {
+  async #holdAndHit(step: BegunStep, stage: StepStage): Promise<string | undefined> {
     const { name } = step
     const app = this.#app
     const held = HELD[name]
@@ -150,13 +157,13 @@ export class StepRunner implements ServiceSteps {
   }
 
   /** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
-  async #disconnect(step: Step, stage: StepStage): Promise<string | undefined> {
+  async #disconnect(step: BegunStep, stage: StepStage): Promise<string | undefined> {
     if (this.#support.acksNeedConnection && this.#app.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
       await inject(stage, 'fail-outputs')
       await stage.act({ do: 'heal', what: 'all' })
       await this.#recover(step, stage)
       delete step.recoveredNs
-      if (this.failure !== undefined || step.stuckNs !== undefined) return undefined
+      if (this.failure !== undefined) return undefined
       await inject(stage, 'hold-outputs')
     }
     return (await inject(stage, 'disconnect')) ? undefined : 'the service had no connection'
@@ -175,18 +182,20 @@ export class StepRunner implements ServiceSteps {
     return undefined
   }
 
-  async #recover(step: Step, { nowNs, over }: Pick<StepStage, 'nowNs' | 'over'>): Promise<void> {
-    const beganNs = nowNs()
+  async #recover(step: BegunStep, { nowNs, over }: Pick<StepStage, 'nowNs' | 'over'>): Promise<void> {
+    const beganMs = performance.now()
     const { wasStuck, doubt } = await this.#awaitRecovery(this.lastIndex, over)
     this.failure = doubt
-    const seconds = Math.floor((nowNs() - beganNs) / 1e9)
+    // The time in which the brokers took no inputs is not the service's.
+    const sinceMs = Math.max(beganMs, ...this.#app.feeds.map(({ failedMs }) => failedMs))
+    const seconds = Math.floor((performance.now() - sinceMs) / 1000)
     if (seconds >= SLOW_RECOVERY_S && doubt === undefined && !wasStuck)
       this.warnings.push(
         `After ${step.name === 'faults' ? 'the faults' : `the step ${step.name}`}, the service needed ${seconds} s to catch up.`,
       )
     if (doubt === undefined) step.recoveredNs ??= nowNs()
     if (wasStuck)
-      step.stuckNs = nowNs() - Math.round((performance.now() - (this.#app.instances[0]?.startedMs ?? 0)) * 1e6)
+      step.stuckNs ??= nowNs() - Math.round((performance.now() - (this.#app.instances[0]?.startedMs ?? 0)) * 1e6)
   }
 }
 
@@ -207,6 +216,6 @@ function relaysNoId(app: App): boolean {
   return isDatabase && app.count('toDatabases') > 0 && app.databaseShows === 'nothing'
 }
 
-function passedIn(app: App): Pick<Step, 'commitsPassed' | 'overtaking'> {
+function passedIn(app: App): Pick<BegunStep, 'commitsPassed' | 'overtaking'> {
   return { commitsPassed: app.count('commitsPassed'), overtaking: app.count('overtaking') }
 }

@@ -33,7 +33,8 @@ export async function awaitNewResults({ feed, signal }: ServiceTest, patienceMs:
     const state = (feed.sendProblem ?? feed.readProblem) === undefined ? 'stood still' : 'not observed'
     // Only the planned time counts, since a machine that was asleep has given the service no chance.
     spentMs[state] += LOOK_AGAIN_MS
-    if (ledger.movedMs(newestId) >= lookedMs) spentMs['stood still'] = 0
+    // A send can hang for seconds before it fails, and the brokers were already away then.
+    if (Math.max(ledger.movedMs(newestId), feed.failedMs) >= lookedMs) spentMs['stood still'] = 0
     lookedMs = performance.now()
     return spentMs[state] > patienceMs && state
   })

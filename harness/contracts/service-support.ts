@@ -70,6 +70,8 @@ export type ServiceBroker = {
   follow(): FollowedInstance
   /** Returns what the requests of all instances have shown so far of how the service works. */
   habits(): readonly Habit[]
+  /** The input's queue drops a message that it has delivered more often than this. */
+  deliveryLimit?(): number
   /** Names a way to consume that the service has tried, and that ordeal cannot follow, such as 'a share group'. */
   unsupported?(): string | undefined
   /** Returns a sentence for each thing that went untested because ordeal did it in the service's place. */
@@ -98,6 +100,8 @@ export type RequestReader = {
   lengthOf(bytes: Buffer): number | undefined
   /** Gets every whole frame in the order in which it was sent. It neither changes the frame nor throws. */
   read(frame: Buffer): ServiceRequest
+  /** Gets all bytes that the broker sends, and returns the messages that they deliver. A body may also be raw bytes with several ids. */
+  deliveredIn?(bytes: Buffer): readonly Message[]
 }
 
 export type ServiceRequest = {
@@ -107,6 +111,10 @@ export type ServiceRequest = {
   readonly mayOvertakeOutputs?: boolean
   /** The frame is a later part of a request. It never begins a hold, and waits only if the frames before it do. */
   readonly continues?: true
+  /** More frames of this request follow. */
+  readonly isUnfinished?: true
+  /** The request gives up these inputs, or returns them to the broker. */
+  readonly settles?: { readonly how: 'acknowledged' | 'rejected' | 'requeued'; readonly messages: readonly Message[] }
   /** The frame waits for this promise, which never rejects. Meanwhile ordeal declares a queue that the service takes for granted. */
   readonly after?: Promise<void>
 }

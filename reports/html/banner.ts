@@ -123,7 +123,7 @@ export function banner(
     safetySummary(record),
     isAboutRisks ? [risks(record, typed), picture] : [picture, risks(record, typed, diagnosis?.next)],
     [
-      serviceSteps(record),
+      serviceSteps(record, diagnosis?.lead.anomaly.name),
       expectation(record),
       diagnosis && [findingBlocks(record), warnings(record)],
       clientPrograms(record),

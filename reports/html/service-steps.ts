@@ -8,7 +8,7 @@ import type { FaultView } from '../fault-view.ts'
 import { capitalized, count } from '../format.ts'
 import type { RunLog } from '../log-window.ts'
 import { conditionRows } from '../service-conditions.ts'
-import { adviceOn, aloneOption, fixedSteps, stepOutcome } from '../service-steps.ts'
+import { aloneOption, causesText, fixedSteps, furtherAdvice, stepOutcome } from '../service-steps.ts'
 import { clipped, visibleLine } from '../visible.ts'
 import { px } from './axis.ts'
 import { card, note, scrollable, tag } from './blocks.ts'
@@ -67,7 +67,7 @@ export function serviceLogs(log: RunLog | undefined): Content {
   })
 }
 
-export function serviceSteps(record: RunRecord): Content {
+export function serviceSteps(record: RunRecord, anomaly: string | undefined): Content {
   const steps = fixedSteps(record)
   const small = (content: Content) => content && html`<div class="soft small">${content}</div>`
   const columns: readonly Column<TriedStep>[] = [
@@ -82,9 +82,9 @@ export function serviceSteps(record: RunRecord): Content {
       head: 'Outcome',
       cell: (step) => [tag(stepOutcome(step, record).tone, stepOutcome(step, record).text), small(step.why)],
     },
-    { head: 'Mistake and fix', cell: (step) => [adviceOn(step, record)?.cause, small(adviceOn(step, record)?.fix)] },
+    { head: 'Cause', cell: (step) => [causesText(step), furtherAdvice(step, record, anomaly).map(small)] },
   ]
-  const shown = steps.some(({ mistake }) => mistake) ? columns : columns.slice(0, -1)
+  const shown = steps.some(({ mistake, lost }) => mistake || lost.length > 0) ? columns : columns.slice(0, -1)
   return [
     steps.length > 0 && [
       scrollable('Table of the steps', table(shown, steps), 'flowing'),

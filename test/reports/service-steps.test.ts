@@ -104,6 +104,23 @@ describe('the report on a service', () => {
   })
 
   it.each([
+    ['the terminal', (record) => textOf(record)],
+    ['the page', (record) => htmlReport(record, history)],
+  ])('names every cause with its count in %s, and gives each fix once', (_, render) => {
+    const cause = (mistake, ...inputs) => ({ ...(mistake && { mistake }), inputs, trail: [] })
+    const causes = [cause('ignored-error', 1, 2), cause(undefined, 3)]
+    const steps = [
+      step('disconnect', { lost: [1, 2, 3], stuckNs: 1, mistake: 'ignored-error', causes }),
+      step('shutdown', { lost: [4], mistake: 'ignored-error', causes: [cause('ignored-error', 4)] }),
+      step('kill-brokers', { stuckNs: 1, mistake: 'stuck' }),
+    ]
+    const text = render(recordWith(steps, LOSS))
+    expect(text).toMatch(/3 because the service gives an input up although.*; 1 with no known cause/)
+    expect(text).toContain('ignored-error (2), no known cause (1)')
+    expect([/Check the outcome of each write/g, /keep polling/g].map((fix) => text.match(fix).length)).toEqual([1, 1])
+  })
+
+  it.each([
     [
       [step('kill-before-output', { lost: [1], outcome: 'nothing-to-hold' })],
       LOSS,

@@ -24,6 +24,10 @@ export type ServiceMistake =
   | 'early-commit'
   /** It waits for its result to be stored, but gives the input up even if that fails. */
   | 'ignored-error'
+  /** It takes an input for done, because an earlier attempt has begun it or stored a part of it. */
+  | 'skips-unfinished'
+  /** After SIGTERM, it gives up inputs that it has not finished. */
+  | 'drops-at-shutdown'
   /** It skips what a partition held before its group's first commit there. */
   | 'starts-at-latest'
   /** It stood still until it was restarted. */
@@ -33,6 +37,35 @@ export type ServiceMistake =
   /** These two are mistakes of a producer in a test with `cluster()`. */
   | 'unsafe-send'
   | 'repeated-send'
+
+/** This is the place of a request to any broker. That of a request to a database is HOST:PORT. */
+export const BROKERS = 'brokers'
+
+/** One thing that a relay saw of an input, or that happened to an instance which had the input. */
+export type InputEvent = {
+  readonly what:
+    | 'delivered'
+    /** These three say what became of a request that the input caused. */
+    | ('passed' | 'held' | 'failed')
+    /** A commit of offsets counts as an acknowledgement. */
+    | ('acknowledged' | 'rejected' | 'requeued')
+    /** 'reset' is about the instance's connections, and 'terminated' means SIGTERM. */
+    | ('reset' | 'terminated' | 'killed' | 'exited')
+  readonly instance: string
+  /** Only a request has a place. One to a database also has its first readable text. */
+  readonly place?: string
+  readonly text?: string
+  /** The same acknowledgement covered a later input too. */
+  readonly withLater?: true
+}
+
+/** The lost inputs that have one cause. Without `mistake`, their events show none. */
+export type LossCause = {
+  readonly mistake?: ServiceMistake
+  readonly inputs: readonly number[]
+  /** The events of the first of these inputs. A count replaces the middle of a long list. */
+  readonly trail: readonly (InputEvent | { readonly leftOut: number })[]
+}
 
 /** `twice` also has the duplicates that are allowed. Times are in ns since the run's start. */
 export type TriedStep = Damage & {
@@ -51,8 +84,10 @@ export type TriedStep = Damage & {
   readonly commitsPassed: number
   /** This many of those commits overtook an output on their own connection. */
   readonly overtaking: number
-  /** It is absent if the step did no forbidden damage, or if no cause is known. */
+  /** The most frequent cause of the losses. It is absent if the step did no forbidden damage, or if no cause is known. */
   readonly mistake?: ServiceMistake
+  /** All causes of the losses, the most frequent first. The records of 0.6.0 have only `mistake`. */
+  readonly causes?: readonly LossCause[]
 }
 
 export type ServiceRecord = {

@@ -14,8 +14,11 @@ import { type Entrance, openEntrance } from './entrance.ts'
 type Options = {
   /** With this, the servers seem to advertise the addresses of these entrances. */
   readonly advertising?: Advertising | undefined
-  /** Makes a stream for each connection, through which the client's bytes pass. It is ended or destroyed with the connection. */
-  readonly requests?: (() => Duplex) | undefined
+  /**
+   * Makes a stream for each connection, through which the client's bytes pass. It is ended or destroyed with the connection.
+   * Its event 'reply' has the server's bytes, once they are on their way to the client.
+   */
+  readonly requests?: ((target: ServerAddress) => Duplex) | undefined
   /** With this, an entrance learns of its server's exit even while no client is connected. */
   readonly watch?: WatchCluster | undefined
 }
@@ -48,7 +51,9 @@ export class Entrances {
     })
     watch?.({ on: 'exit' }, () => void set.check())
     for (const entrance of set.#entrances)
-      entrance.listener.on('connection', (client) => set.#forward(client, entrance, requests?.(), translator?.()))
+      entrance.listener.on('connection', (client) =>
+        set.#forward(client, entrance, requests?.(entrance.target), translator?.()),
+      )
     return set
   }
 
@@ -112,6 +117,9 @@ export class Entrances {
     client.on('drain', () => server.resume())
     server.on('data', (bytes: Buffer) => {
       for (const part of translator?.reply(bytes) ?? [bytes]) if (!client.write(part)) server.pause()
+      const announce = () => requests?.destroyed === false && requests.emit('reply', bytes)
+      if (this.#stalled) void this.#stalled.promise.then(announce)
+      else announce()
     })
 
     // A client whose connection ends usually reconnects at once, and must be refused if the server has just died.

@@ -36,7 +36,7 @@ export async function connect(hosts: readonly string[], from: string, to: string
     partitionOf: (key) => partitionOf(key, inputs.length),
     async send(input, partition) {
       const target = await inputAt(partition).catch(() => undefined)
-      return target !== undefined && send(cluster, input, target)
+      return target !== undefined && send(cluster, traffic, input, target)
     },
     results: resultsOf(cluster, to),
     ...serviceView(cluster, traffic, from, to),
@@ -91,13 +91,17 @@ export async function prepare(
   throw new EnvironmentError('NOT_READY', `Kafka could not prepare the topic ${topic}: ${problem}`)
 }
 
-function send(cluster: Cluster, input: Message, { topic, partitionIndex, leaderId }: Partition): Promise<boolean> {
+function send(cluster: Cluster, traffic: Traffic, input: Message, target: Partition): Promise<boolean> {
+  const { topic, partitionIndex, leaderId } = target
   const headers = new Map(Object.entries(input.headers).map(([name, text]) => [Buffer.from(name), Buffer.from(text)]))
   const record = { topic, partition: partitionIndex, value: input.body, headers, ...(input.key && { key: input.key }) }
   let isSent = false
-  const produce = (at: Connection) => {
+  const produce = async (at: Connection) => {
     isSent = true
-    return produceV9.api.async(at, ProduceAcks.ALL, REQUEST_MS, [record], {}).then(() => true)
+    const answer = await produceV9.api.async(at, ProduceAcks.ALL, REQUEST_MS, [record], {})
+    const stored = typeof answer === 'object' ? answer.responses[0]?.partitionResponses[0] : undefined
+    if (stored !== undefined) traffic.noteInput(target, Number(stored.baseOffset), input)
+    return true
   }
   const isRefused = (error: unknown) => !isSent || classify(codesIn(error), 'single') === 'fail'
   return cluster.at(leaderId, produce).catch((error) => (isRefused(error) ? false : Promise.reject(error)))

@@ -13,6 +13,9 @@ export type KafkaRequest = Pick<ServiceRequest, 'kind'> & {
   readonly subscribed?: readonly string[]
   readonly transactionalId?: string
   readonly isShared?: true
+  readonly isFetch?: true
+  /** From version 10 on, OffsetCommit gives the ids of the topics instead of their names. */
+  readonly committed?: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[]
 }
 
 type Fields = Omit<KafkaRequest, 'kind'>
@@ -30,6 +33,23 @@ const produce: Parse = (body, isCompact, version) => {
 }
 
 const groupOnly: Parse = (body, isCompact) => ({ group: body.readString(isCompact) })
+
+const offsetCommit: Parse = (body, isCompact, version) => {
+  const group = body.readString(isCompact)
+  if (version >= 1) body.skip(4).readString(isCompact) // The generation precedes the member's id.
+  if (version >= 7) body.readString(isCompact)
+  if (version >= 2 && version <= 4) body.skip(8)
+  const ofTopic = () => {
+    const topic = version >= 10 ? body.readUUID() : body.readString(isCompact)
+    const ofPartition = () => {
+      const commit = { topic, partition: body.readInt32(), offset: Number(body.readInt64()) }
+      body.skip(version >= 6 ? 4 : version === 1 ? 8 : 0).readString(isCompact) // An epoch or a timestamp precedes the metadata.
+      return commit
+    }
+    return body.readArray(ofPartition, isCompact, isCompact)
+  }
+  return { group, committed: body.readArray(ofTopic, isCompact, isCompact).flat() }
+}
 
 const joinGroup: Parse = (body, isCompact, version) => {
   const [group, member] = [body.readString(isCompact), body.skip(version >= 1 ? 8 : 4).readString(isCompact)]
@@ -61,8 +81,8 @@ const APIS: {
   readonly [key: number]: readonly [kind: KafkaRequest['kind'], firstCompactVersion: number, parse?: Parse]
 } = {
   0: ['outputs', 9, produce],
-  1: ['consume', 12], // Fetch
-  8: ['commits', 8, groupOnly], // OffsetCommit
+  1: ['consume', 12, () => ({ isFetch: true })],
+  8: ['commits', 8, offsetCommit],
   11: ['consume', 6, joinGroup],
   12: ['consume', 4, ofMember], // Heartbeat
   14: ['consume', 4, ofMember], // SyncGroup

@@ -1,6 +1,7 @@
 /** Collects what the requests of a service's instances show about it. */
-import type { RequestReader } from '../../../harness/contracts/service-support.ts'
+import type { Message, RequestReader } from '../../../harness/contracts/service-support.ts'
 import type { Habit } from '../../../harness/core/results/service.ts'
+import type { Partition } from './cluster.ts'
 import { type KafkaRequest, requestIn } from './requests.ts'
 
 export type Group = {
@@ -13,6 +14,8 @@ export type Group = {
 }
 
 const SHORTEST_TIMER_MS = 900
+/** This many bytes of an id may have come in the previous chunk. */
+const OVERLAP = 8
 
 export class Traffic {
   readonly groups: Map<string, Group> = new Map()
@@ -20,12 +23,35 @@ export class Traffic {
   /** A transactional id belongs to the instance that initialized it last, which has fenced the others. */
   readonly transactions: Map<string, symbol> = new Map()
   hasShareGroup = false
+  /** Ordeal's own inputs by their offsets. A partition is listed under its topic's name, and under its topic's id. */
+  readonly #inputs = new Map<string, Message[]>()
   readonly #habits = new Set<Habit>()
   readonly #commitGaps: number[] = []
 
+  noteInput({ topic, topicId, partitionIndex }: Partition, offset: number, input: Message): void {
+    const inputs = this.#inputs.get(`${topic} ${partitionIndex}`) ?? []
+    inputs[offset] = input
+    for (const name of [topic, topicId]) this.#inputs.set(`${name} ${partitionIndex}`, inputs)
+  }
+
   reader(instance: symbol, now: () => number = () => performance.now()): RequestReader {
     let committedAt: number | undefined
+    let fetches = false
+    let fetched: Buffer = Buffer.of()
+    const offsets = new Map<string, number>()
+    const newlyCovered = ({ topic, partition, offset }: NonNullable<KafkaRequest['committed']>[number]) => {
+      const key = `${topic} ${partition}`
+      const covered = this.#inputs.get(key)?.slice(offsets.get(key), Math.max(0, offset)) ?? []
+      offsets.set(key, Math.max(0, offset))
+      return covered.filter(Boolean)
+    }
     return {
+      // Ordeal does not compress its inputs, so their ids can be found without parsing the records.
+      deliveredIn(bytes) {
+        if (!fetches) return []
+        fetched = Buffer.concat([fetched.subarray(-OVERLAP), bytes])
+        return [{ body: fetched, headers: {} }]
+      },
       lengthOf: (bytes) => (bytes.length < 4 ? undefined : 4 + bytes.readUInt32BE(0)),
       read: (frame) => {
         const request = requestIn(frame)
@@ -35,7 +61,9 @@ export class Traffic {
           if (committedAt !== undefined) this.#commitGaps.push(now() - committedAt)
           committedAt = now()
         }
-        return { kind: request.kind }
+        if (request.isFetch) fetches = true
+        const messages = request.committed?.flatMap(newlyCovered) ?? []
+        return { kind: request.kind, ...(messages.length > 0 && { settles: { how: 'acknowledged', messages } }) }
       },
     }
   }

@@ -42,6 +42,7 @@ export function serviceBroker(hosts: readonly string[], from: AmqpPlace, to: Amq
     awaitStored: () => sleep(usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now()),
     follow: () => ({ reader: () => new AmqpReader(usage), expire: async () => [] }),
     habits: () => [...(results?.sawTransient ? usage.habits.add('transient') : usage.habits)],
+    deliveryLimit: () => usage.deliveryLimit,
     notChecked: () =>
       [...usage.declaredOnQuestion].map(
         (queue) =>

@@ -1,11 +1,15 @@
 /** Reads the AMQP 0-9-1 frames that a service sends on one connection. */
-import type { RequestReader, ServiceRequest } from '../../../harness/contracts/service-support.ts'
+import type { Message, RequestReader, ServiceRequest } from '../../../harness/contracts/service-support.ts'
+import { unlessThrown } from '../../../harness/core/unless-thrown.ts'
+import { bodySize, Deliveries, FRAME, frameLength } from './deliveries.ts'
 import type { Usage } from './usage.ts'
 
 const PROTOCOL = Buffer.from('AMQP\x00\x00\x09\x01')
-const FRAME = { method: 1, header: 2, heartbeat: 8 }
 /** These are bits among the flags of a method, or of a content header. */
 const BIT = { passive: 1, durable: 2, exclusiveOrAutoDelete: 12, getNoAck: 1, consumeNoAck: 2, expiration: 256 }
+const LIMIT_ARGUMENT = 'x-delivery-limit'
+/** The sizes of the integers in a table of arguments, by the letters of their types. */
+const INTEGER_BYTES: { readonly [type: string]: number } = { b: 1, B: 1, s: 2, u: 2, I: 4, i: 4, l: 8 }
 const METHODS: { readonly [classAndMethod: string]: string } = {
   '20.10': 'channel.open',
   '40.10': 'exchange.declare',
@@ -26,7 +30,9 @@ const METHODS: { readonly [classAndMethod: string]: string } = {
 export class AmqpReader implements RequestReader {
   readonly #usage: Usage
   readonly #modes = new Map<number, 'confirm' | 'tx' | 'tx with acks'>()
+  readonly #deliveries = new Deliveries()
   #isAmqp: boolean | undefined
+  #missingBytes = 0
   #publishingChannel: number | undefined
 
   constructor(usage: Usage) {
@@ -35,8 +41,12 @@ export class AmqpReader implements RequestReader {
 
   lengthOf(bytes: Buffer): number | undefined {
     if (this.#isAmqp === false) return bytes.length || undefined
-    if (bytes.length < 8) return undefined
-    return this.#isAmqp ? bytes.readUInt32BE(3) + 8 : PROTOCOL.length
+    if (this.#isAmqp) return frameLength(bytes)
+    return bytes.length < PROTOCOL.length ? undefined : PROTOCOL.length
+  }
+
+  deliveredIn(bytes: Buffer): readonly Message[] {
+    return this.#isAmqp ? unlessThrown(() => this.#deliveries.read(bytes), []) : []
   }
 
   read(frame: Buffer): ServiceRequest {
@@ -55,7 +65,18 @@ export class AmqpReader implements RequestReader {
     if (frame[0] === FRAME.method) return this.#method(channel, frame)
     if (frame[0] === FRAME.header && frame.readUInt16BE(19) & BIT.expiration) this.#usage.setsExpiration = true
     // Content can wait behind another channel's publish after its own method has passed. No ack may overtake it then.
-    return channel === this.#publishingChannel ? { kind: 'outputs', continues: true } : request('other')
+    if (channel !== this.#publishingChannel) return request('other')
+    this.#missingBytes = frame[0] === FRAME.header ? bodySize(frame) : this.#missingBytes - (frame.length - 8)
+    return { kind: 'outputs', continues: true, ...(this.#missingBytes > 0 && { isUnfinished: true }) }
+  }
+
+  /** The three methods have a delivery tag and then flags. Only basic.reject lacks the flag `multiple`, which precedes `requeue`. */
+  #settling(method: string, channel: number, frame: Buffer): Pick<ServiceRequest, 'settles'> {
+    if (frame.length < 21) return {}
+    const flags = frame.readUInt8(19) << Number(method === 'basic.reject')
+    const messages = this.#deliveries.settle(channel, frame.readBigUInt64BE(11), (flags & 1) > 0)
+    const how = method === 'basic.ack' ? 'acknowledged' : flags & 2 ? 'requeued' : 'rejected'
+    return { settles: { how, messages } }
   }
 
   #method(channel: number, frame: Buffer): ServiceRequest {
@@ -72,11 +93,16 @@ export class AmqpReader implements RequestReader {
       case 'basic.publish':
         this.#publishingChannel = channel
         if (mode === undefined && usage.hasOutputs) usage.habits.add('no-confirms')
-        return request('outputs', usage.publish(text(), text()))
+        return { ...request('outputs', usage.publish(text(), text())), isUnfinished: true }
       case 'basic.ack':
-        if (!mode?.startsWith('tx')) return { kind: 'commits', mayOvertakeOutputs: true }
+        if (!mode?.startsWith('tx'))
+          return { kind: 'commits', mayOvertakeOutputs: true, ...this.#settling(method, channel, frame) }
         this.#modes.set(channel, 'tx with acks')
         break
+      case 'basic.reject':
+      case 'basic.nack':
+        usage.habits.add('rejects')
+        return { kind: 'other', ...this.#settling(method, channel, frame) }
       case 'tx.commit':
         return request(mode === 'tx with acks' ? 'commits' : 'other')
       case 'basic.get':
@@ -88,7 +114,11 @@ export class AmqpReader implements RequestReader {
       case 'queue.declare': {
         const [queue, flags] = [text(), byte()]
         if (flags & BIT.passive) return request('other', usage.ask(queue))
-        usage.declareQueue(queue, (flags & (BIT.durable | BIT.exclusiveOrAutoDelete)) === BIT.durable)
+        usage.declareQueue(
+          queue,
+          (flags & (BIT.durable | BIT.exclusiveOrAutoDelete)) === BIT.durable,
+          deliveryLimitIn(frame),
+        )
         break
       }
       case 'exchange.declare': {
@@ -101,7 +131,6 @@ export class AmqpReader implements RequestReader {
       case 'exchange.bind':
         return request('other', usage.bind(method === 'queue.bind' ? 'queue' : 'exchange', text(), text()))
     }
-    if (method === 'basic.reject' || method === 'basic.nack') usage.habits.add('rejects')
     if (method === 'channel.open') this.#modes.delete(channel)
     if (method === 'confirm.select') this.#modes.set(channel, 'confirm')
     if (method === 'tx.select') this.#modes.set(channel, mode ?? 'tx')
@@ -111,4 +140,14 @@ export class AmqpReader implements RequestReader {
 
 function request(kind: ServiceRequest['kind'], after?: Promise<void>): ServiceRequest {
   return { kind, ...(after && { after }) }
+}
+
+function deliveryLimitIn(declaration: Buffer): number | undefined {
+  const found = declaration.indexOf(LIMIT_ARGUMENT)
+  const typeAt = found + LIMIT_ARGUMENT.length
+  const bytes = INTEGER_BYTES[declaration.toString('latin1', typeAt, typeAt + 1)]
+  if (found < 0 || bytes === undefined) return undefined
+  const lowBytes = Math.min(bytes, 4)
+  const limit = declaration.readIntBE(typeAt + 1 + bytes - lowBytes, lowBytes)
+  return limit < 0 ? Infinity : limit
 }

@@ -6,6 +6,8 @@ import type { AmqpPlace } from './place.ts'
 
 export const OWN_QUEUES = 'ordeal.results.'
 const QUORUM = { durable: true, arguments: { 'x-queue-type': 'quorum' } }
+/** This is the default of quorum queues since RabbitMQ 4.0. */
+const USUAL_DELIVERY_LIMIT = 20
 
 type Declaration = (channel: Channel) => Promise<unknown>
 /** The request must wait for this promise, if there is one. */
@@ -30,6 +32,7 @@ export class Usage {
   readonly #boundKeys = new Map<string, Wait>()
   readonly #inputs = { queue: new Set<string>(), exchange: new Set<string>() }
   readonly #transient = new Set<string>()
+  readonly #deliveryLimits = new Map<string, number>()
 
   /** `declare` never rejects, and resolves with false if it should be tried again at the next use. Without `from`, every queue is an input. */
   constructor(
@@ -48,7 +51,13 @@ export class Usage {
     if (from.kind === 'queue') this.consumed.add(from.name)
   }
 
-  declareQueue(name: string, lasts: boolean): void {
+  /** Returns the lowest delivery limit of the queues that the service consumes. */
+  get deliveryLimit(): number {
+    return Math.min(...[...this.consumed].map((queue) => this.#deliveryLimits.get(queue) ?? USUAL_DELIVERY_LIMIT))
+  }
+
+  declareQueue(name: string, lasts: boolean, deliveryLimit?: number): void {
+    if (deliveryLimit !== undefined) this.#deliveryLimits.set(name, deliveryLimit)
     if (!lasts) this.#transient.add(name)
     if (!lasts && name === this.resultQueue) this.habits.add('transient')
     if (this.#declared.queue.has(name)) return

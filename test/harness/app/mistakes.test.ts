@@ -1,26 +1,55 @@
 import { expect, it } from 'vitest'
-import { mistakeOf } from '../../../harness/app/mistakes.ts'
-import { STEP_TITLES } from '../../../harness/core/service.ts'
+import { causeOfLoss } from '../../../harness/app/mistakes.ts'
 
-const FIRST_OF_SPARE = 7
+/** A word is an event of app1. `held:db` is a request to a database, `held:brokers` one to a broker, and `app2/` names another instance. */
+function trail(words) {
+  return words.split(' ').flatMap((word) => {
+    const [, instance = 'app1', what, place] = /^(?:(\w+)\/)?(\w+)(?::(\w+))?$/.exec(word) ?? []
+    return what === undefined ? [] : { what, instance, ...(place && { place }) }
+  })
+}
+
+const USUAL = {
+  step: 'disconnect',
+  habits: [],
+  seen: new Set(['delivered', 'acknowledged']),
+  usualRequests: 2,
+  deliveryLimit: 3,
+  isOfSpare: false,
+}
+const REQUEUED = 'delivered failed:db requeued '
+const BLIND = { usualRequests: 0, seen: new Set(['delivered']) }
 
 it.each([
-  [{ 'kill-before-output': [1], shutdown: [2] }, [], ['early-commit', 'early-commit']],
-  [{ 'kill-before-output': [1], shutdown: [FIRST_OF_SPARE] }, ['timed-commits'], ['timed-commits', 'starts-at-latest']],
-  [{ 'kill-before-output': [1] }, ['no-confirms', 'auto-ack'], ['auto-ack']],
-  [{ 'kill-before-output': [1], 'kill-before-commit': [2, 3] }, ['no-confirms', 'rejects'], ['no-confirms', 'rejects']],
-  [{ disconnect: [1], 'kill-before-output': [2] }, ['rejects'], ['rejects', 'rejects']],
-  [{ 'kill-before-output': [1] }, ['rejects'], ['early-commit']],
-  [{ disconnect: [1], 'kill-brokers': [2] }, ['transient', 'timed-commits'], ['ignored-error', 'transient']],
-  [{ 'kill-before-commit': [1], 'kill-brokers': [2] }, ['leader-acks'], [undefined, 'leader-acks']],
-])('the losses %j with the habits %j point to %j', (losses, habits, expected) => {
-  const steps = Object.keys(STEP_TITLES).map((name) => ({
-    name,
-    outcome: 'reached',
-    lost: losses[name] ?? [],
-    twice: [],
-    commitsPassed: name === 'kill-before-output' ? 1 : 0,
-  }))
-  const evidence = { steps, habits, forbidsDuplicates: false, firstOfSpare: FIRST_OF_SPARE }
-  expect(steps.filter(({ name }) => name in losses).map((step) => mistakeOf(step, evidence))).toEqual(expected)
+  ['delivered passed:db held:db acknowledged killed', {}, 'early-commit'],
+  ['delivered acknowledged held:db reset', { habits: ['rejects', 'no-confirms'] }, 'early-commit'],
+  ['delivered acknowledged killed', { habits: ['timed-commits'] }, 'timed-commits'],
+  ['delivered held:brokers acknowledged killed', { habits: ['no-confirms'] }, 'no-confirms'],
+  ['delivered held:db killed', { habits: ['auto-ack'] }, 'auto-ack'],
+  ['delivered held:db reset acknowledged', { habits: ['timed-commits'] }, 'ignored-error'],
+  ['delivered failed:db failed:db acknowledged killed', { habits: ['rejects'] }, 'ignored-error'],
+  ['delivered failed:db passed:db acknowledged', {}, undefined],
+  ['delivered held:db reset rejected', {}, 'rejects'],
+  [REQUEUED.repeat(3), { habits: ['rejects'] }, 'rejects'],
+  [REQUEUED.repeat(2), { habits: ['rejects'] }, undefined],
+  [`${REQUEUED.repeat(3)} delivered failed:db acknowledged`, { habits: ['rejects'] }, 'ignored-error'],
+  [
+    'delivered passed:db held:db reset requeued delivered passed:db acknowledged',
+    { habits: ['rejects'] },
+    'skips-unfinished',
+  ],
+  ['delivered passed:db held:db app2/delivered killed app2/acknowledged', {}, 'skips-unfinished'],
+  ['delivered killed app2/delivered app2/acknowledged', {}, undefined],
+  ['delivered terminated acknowledged', { habits: ['timed-commits'] }, 'drops-at-shutdown'],
+  ['delivered held:db killed', { habits: ['transient'] }, 'transient'],
+  ['', { habits: ['transient'] }, 'transient'],
+  ['acknowledged', { isOfSpare: true }, 'starts-at-latest'],
+  ['delivered terminated acknowledged', { isOfSpare: true }, 'drops-at-shutdown'],
+  ['', { habits: ['rejects', 'timed-commits'] }, undefined],
+  ['delivered passed:db passed:brokers acknowledged', { step: 'kill-brokers', habits: ['leader-acks'] }, 'leader-acks'],
+  ['delivered passed:db passed:brokers acknowledged killed', { habits: ['leader-acks'] }, undefined],
+  ['delivered killed', BLIND, 'early-commit'],
+  ['delivered reset killed', BLIND, undefined],
+])('the events "%s" with %j point to %s', (words, more, mistake) => {
+  expect(causeOfLoss(trail(words), { ...USUAL, ...more })).toBe(mistake)
 })

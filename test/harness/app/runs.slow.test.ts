@@ -46,10 +46,11 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
     expect(record.app.steps).toMatchObject([{ mistake: 'not-idempotent', lost: [] }])
   })
 
-  it('calls a service stuck if fresh instances work, and tries no further step', async () => {
-    const record = await tested('no-resubscribe', { recoveryTime: '8s' })
+  it('calls a service stuck if fresh instances work, and tries the further steps', async () => {
+    const nemesis = 'service-steps:disconnect+kill-before-commit'
+    const record = await tested('no-resubscribe', { nemesis, recoveryTime: '8s' })
     expect(anomaliesOf(record)).toEqual(['stuck-service'])
-    expect(record.app.steps.slice(0, 2)).toMatchObject([{ mistake: 'stuck' }, { outcome: 'not-tried' }])
+    expect(record.app.steps).toMatchObject([{ mistake: 'stuck' }, { outcome: 'reached' }])
   })
 
   it('injects no fault if results are missing without one', async () => {

@@ -245,6 +245,33 @@ it.each([
   expect(causes[0].doubts?.map(({ code }) => code) ?? []).toEqual(codes)
 })
 
+it.each([
+  ['slow', 0, 1],
+  ['waiting for the brokers', 80_000, 0],
+])('a long recovery gets a warning only if the service was to blame: %s', async (_, awayMs, warnings) => {
+  skipWaits()
+  const { app, feed, signal } = fed()
+  feed.rate = 0
+  feed.failedMs = performance.now() + awayMs
+  const steps = new StepRunner(app, {}, {}, () => sleep(90_000).then(() => ({})))
+  await steps.run(['kill-brokers'], { act: async () => true, nowNs: () => 0, over: signal })
+  expect(steps.warnings).toHaveLength(warnings)
+})
+
+it('charges a step only with the duplicates that an input does not have without faults', async () => {
+  skipWaits()
+  const service = fed({ handles: () => true })
+  const { results } = service.broker
+  service.broker.results = async () => ({ messages: (await results()).messages.flatMap((each) => [each, each]) })
+  await tryWithoutFaults(service)
+  const { ledger } = service.feed
+  ledger.noteResults([...ledger.shown, ledger.newestId])
+  ledger.blame(0, Infinity)
+  expect([...ledger.inputs.values()].filter(({ twiceSince }) => twiceSince === 0)).toMatchObject([
+    { id: ledger.newestId },
+  ])
+})
+
 it.each([IDS.min, IDS.max + 50_000_000])(
   "the relay tells the write of the input %i from a database's other requests",
   async (id) => {

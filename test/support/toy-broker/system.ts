@@ -1,6 +1,7 @@
 /**
  * A queue in the test's own process, against which `--app` runs without containers. A service sends S to subscribe, P to publish, A to
  * acknowledge, and D or W to move an input to the dead letters or to another queue. It gets I for an input, R for a redelivery and C for a confirm.
+ * J rejects an input, and N requeues it. The queue drops an input at its delivery limit.
  * Even and odd ids form two partitions. L subscribes as S does, but skips what waits in a partition that has never had an acknowledgement.
  */
 import { once } from 'node:events'
@@ -14,15 +15,29 @@ export const toyService = (style) => `'${process.execPath}' '${import.meta.dirna
 
 const KINDS = { S: 'consume', L: 'consume', P: 'outputs', A: 'commits' }
 const messageOf = (id) => ({ body: Buffer.from(id), headers: {} })
+const SETTLES = { A: 'acknowledged', J: 'rejected', N: 'requeued' }
+const reader = {
+  lengthOf: () => 11,
+  read(frame) {
+    const [letter] = String(frame)
+    const settles = SETTLES[letter] && { how: SETTLES[letter], messages: [messageOf(frame)] }
+    return { kind: KINDS[letter] ?? 'other', ...(settles && { settles }) }
+  },
+  deliveredIn: (bytes) => (String(bytes).match(/[IR]\d{9}/g) ?? []).map(messageOf),
+}
+const DELIVERY_LIMIT = 20
 const partitionOf = (id) => Number(String(id)) % 2
 
 async function connect() {
   const [ready, lists, consumers] = [[], { P: [], D: [], W: [] }, new Map()]
   const sizes = [0, 0]
   const committed = new Set()
+  const deliveries = new Map()
   let turn = 0
   const deliver = () => {
     for (const line of consumers.size === 0 ? [] : ready.splice(0)) {
+      deliveries.set(line.slice(1), (deliveries.get(line.slice(1)) ?? 0) + 1)
+      if (deliveries.get(line.slice(1)) > DELIVERY_LIMIT + 1) continue
       const [socket, open] = [...consumers][turn++ % consumers.size]
       open.add(line.slice(1))
       socket.write(`${line}\n`)
@@ -35,6 +50,7 @@ async function connect() {
       const [letter, id] = [line[0], line.slice(1)]
       lists[letter]?.push(messageOf(id))
       if (letter === 'A') committed.add(partitionOf(id))
+      if (letter === 'N' && open.has(id)) ready.unshift(`R${id}`)
       if (letter === 'L') ready.push(...ready.splice(0).filter((each) => committed.has(partitionOf(each.slice(1)))))
       if (KINDS[letter] === 'consume') consumers.set(socket, open)
       else if (letter === 'P') socket.write(`C${id}\n`)
@@ -49,7 +65,6 @@ async function connect() {
     })
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  const reader = { lengthOf: () => 11, read: (frame) => ({ kind: KINDS[String(frame)[0]] ?? 'other' }) }
   return {
     addresses: [{ host: '127.0.0.1', port: server.address().port }],
     partitions: 2,
@@ -73,6 +88,7 @@ async function connect() {
     leaderOf: async () => 0,
     follow: () => ({ reader: () => reader, expire: async () => [] }),
     habits: () => [],
+    deliveryLimit: () => DELIVERY_LIMIT,
     close: async () => void server.close(),
   }
 }

@@ -11,9 +11,10 @@ const frame = (type, bytes, channel = 1) => Buffer.from([type, 0, channel, 0, 0,
 const field = (value) => (typeof value === 'string' ? [value.length, ...Buffer.from(value)] : value)
 const method = (group, id, fields = [], channel = 1) =>
   frame(1, [0, group, 0, id, 0, 0, ...fields.flatMap(field)], channel)
+const long = (number) => [0, 0, 0, 0, 0, 0, 0, number]
 const publish = (exchange, key, channel = 1) => method(60, 40, [exchange, key, 0], channel)
 const consume = (queue, flags = 0) => method(60, 20, [queue, 'tag', flags])
-const [HEADER, BODY, ACK] = [frame(2, Buffer.alloc(14)), frame(3, [1]), method(60, 80)]
+const [HEADER, BODY, ACK] = [frame(2, [0, 60, 0, 0, ...long(1), 0, 0]), frame(3, [1]), method(60, 80)]
 
 function service(from = 'in', to = 'out') {
   const calls = []
@@ -33,8 +34,8 @@ function service(from = 'in', to = 'out') {
 describe("the reader of a service's AMQP frames", () => {
   it('lets only acks and heartbeats overtake a publish', () => {
     expect(service().read(publish('', 'q'), HEADER, BODY, ACK, frame(8, []), method(60, 120))).toEqual([
-      { kind: 'outputs' },
-      { kind: 'outputs', continues: true },
+      { kind: 'outputs', isUnfinished: true },
+      { kind: 'outputs', continues: true, isUnfinished: true },
       { kind: 'outputs', continues: true },
       { kind: 'commits', mayOvertakeOutputs: true },
       { kind: 'other', mayOvertakeOutputs: true },
@@ -49,6 +50,38 @@ describe("the reader of a service's AMQP frames", () => {
   it('takes tx.commit for the commit until the channel is opened anew', () => {
     const [, ack, commit, , later] = service().read(method(90, 10), ACK, method(90, 20), method(20, 10), ACK)
     expect([ack, commit, later.kind]).toEqual([{ kind: 'other' }, { kind: 'commits' }, 'commits'])
+  })
+
+  it.each([
+    ['basic.ack', 80, 0, 'acknowledged', 'b'],
+    ['basic.ack of several', 80, 1, 'acknowledged', 'ab'],
+    ['basic.reject', 90, 0, 'rejected', 'b'],
+    ['basic.reject with a requeue', 90, 1, 'requeued', 'b'],
+    ['basic.nack of several', 120, 1, 'rejected', 'ab'],
+    ['basic.nack with a requeue', 120, 2, 'requeued', 'b'],
+  ])('finds the deliveries that %s settles', (_, id, flags, how, expected) => {
+    const { reader } = service()
+    const bodies = (messages) => messages.map(({ body }) => body).join('')
+    const delivery = (body, i) => [
+      frame(1, [0, 60, 0, 60, ...field('c'), ...long(i + 1)]),
+      HEADER,
+      frame(3, Buffer.from(body)),
+    ]
+    const bytes = Buffer.concat([...'abc'].flatMap(delivery))
+    expect(bodies([...bytes].flatMap((byte) => reader.deliveredIn(Buffer.of(byte))))).toBe('abc')
+    const { settles } = reader.read(frame(1, [0, 60, 0, id, ...long(2), flags]))
+    expect([settles.how, bodies(settles.messages)]).toEqual([how, expected])
+  })
+
+  it.each([
+    [[], 20],
+    [['x-delivery-limit', ...Buffer.from('b'), 5], 5],
+    [['x-delivery-limit', ...Buffer.from('l'), ...long(7)], 7],
+    [['x-delivery-limit', ...Buffer.from('I'), 255, 255, 255, 255], Infinity],
+  ])('finds in the arguments %j the delivery limit %d', (table, limit) => {
+    const { read, usage } = service()
+    read(method(50, 10, ['in', 2, 0, 0, 0, 0, ...table]))
+    expect(usage.deliveryLimit).toBe(limit)
   })
 
   it('measures frames, and passes on a short one and any other protocol', () => {

@@ -21,6 +21,17 @@ const records = ['a', 'b'].flatMap((topic) =>
   [0, 1].map((partition) => ({ topic, partition, value: Buffer.alloc(200) })),
 )
 const metadata = kafka.Writer.create().appendInt16(0).appendInt32(1).appendString('orders', false).buffer
+const commitOf = (...offsets) => [
+  {
+    name: 'orders',
+    partitions: offsets.map((offset, partitionIndex) => ({
+      partitionIndex,
+      committedOffset: BigInt(offset),
+      committedLeaderEpoch: 0,
+      committedMetadata: 'note',
+    })),
+  },
+]
 const join = (api, member) =>
   encoded(api, 'g', 45_000, 300_000, member, null, 'consumer', [{ name: 'range', metadata }])
 
@@ -28,7 +39,15 @@ describe('the reader of Kafka requests', () => {
   const joined = { kind: 'consume', group: 'g', member: 'm' }
   for (const [name, args, expected] of [
     ['produce', [1, 100, records, {}], { kind: 'outputs', acks: 1, written: ['a', 'b'] }],
-    ['offsetCommit', ['g', 1, 'm', null, []], { kind: 'commits', group: 'g' }],
+    [
+      'offsetCommit',
+      ['g', 1, 'm', null, commitOf(2, 7)],
+      {
+        kind: 'commits',
+        group: 'g',
+        committed: [2, 7].map((offset, partition) => ({ topic: 'orders', partition, offset })),
+      },
+    ],
     ['heartbeat', ['g', 1, 'm', null], joined],
     ['syncGroup', ['g', 1, 'm', null, 'consumer', 'range', []], joined],
     ['initProducerId', ['t', 100, -1n, -1], { kind: 'other', transactionalId: 't' }],
@@ -44,6 +63,24 @@ describe('the reader of Kafka requests', () => {
 
   it.each(versions('joinGroup'))('understands %s', (api) => {
     expect(requestIn(join(api, 'm'))).toEqual({ ...joined, protocol: 'classic', subscribed: ['orders'] })
+  })
+
+  it('finds the inputs that each commit newly covers', () => {
+    const traffic = new Traffic()
+    for (const offset of [1, 2, 3])
+      traffic.noteInput({ topic: 'orders', topicId: 'id', partitionIndex: 0 }, offset, offset)
+    const reader = traffic.reader(Symbol())
+    const covered = (offset) =>
+      reader.read(encoded('offsetCommitV9', 'g', 1, 'm', null, commitOf(offset))).settles?.messages
+    expect([3, 3, 4].map(covered)).toEqual([[1, 2], undefined, [3]])
+  })
+
+  it('finds deliveries only on a connection that fetches, even if an id is split', () => {
+    const reader = new Traffic().reader(Symbol())
+    const delivered = (text) => String(reader.deliveredIn(Buffer.from(text))[0]?.body)
+    expect(reader.deliveredIn(Buffer.from('123456789'))).toEqual([])
+    reader.read(frame(1, 12, kafka.Writer.create(), true))
+    expect(['a 12345', '6789', ' b'].map(delivered)).toEqual(['a 12345', 'a 123456789', '23456789 b'])
   })
 
   it('notices a share group, and does not take it for a consumer', () => {

@@ -1,0 +1,61 @@
+/** Gives each step the inputs that it lost or duplicated, and sorts the losses by their causes. */
+import { hideSecrets } from '../core/hide-secrets.ts'
+import type { InputEvent, LossCause, TriedStep } from '../core/results/service.ts'
+import { causeOfLoss } from './mistakes.ts'
+import { usualRequests } from './points.ts'
+import type { ServiceTest } from './service-test.ts'
+import type { BegunStep } from './steps.ts'
+
+/** A record keeps the first and the last events of a long trail. */
+const KEPT = { first: 6, last: 10 }
+const TEXT_LENGTH = 44
+
+/** `lost` has the inputs whose loss is proven. The inputs up to `afterId` came before the history. */
+export function blameSteps(
+  service: ServiceTest,
+  steps: readonly BegunStep[],
+  lost: readonly number[],
+  afterId: number,
+): readonly TriedStep[] {
+  const { inputs } = service.feed.ledger
+  return steps.map((step, i) => {
+    const own = lost.filter((id) => inputs.get(id)?.missingSince === i)
+    const twice = [...inputs.values()].flatMap(({ id, twiceSince }) => (id > afterId && twiceSince === i ? id : []))
+    const causes = causesOf(own, step, service)
+    const ofOthers =
+      step.stuckNs === undefined ? service.forbidsDuplicates && twice.length > 0 && 'not-idempotent' : 'stuck'
+    const mistake = causes.find((cause) => cause.mistake)?.mistake ?? (own.length === 0 && ofOthers)
+    return { ...step, lost: own, twice, ...(causes.length > 0 && { causes }), ...(mistake && { mistake }) }
+  })
+}
+
+function causesOf(lost: readonly number[], step: BegunStep, { app, broker, feed }: ServiceTest): readonly LossCause[] {
+  if (lost.length === 0) return []
+  const { trails } = app
+  const evidence = {
+    step: step.name,
+    habits: broker.habits(),
+    seen: trails.seen,
+    usualRequests: usualRequests(trails).filter(({ follows }) => !follows).length,
+    deliveryLimit: broker.deliveryLimit?.() ?? Infinity,
+  }
+  const partitionOf = (id = 0) => feed.ledger.inputs.get(id)?.partition
+  const isOfSpare = (id: number) =>
+    trails.seen.has('delivered') ? partitionOf(id) === partitionOf(feed.firstOfSpare) : id === feed.firstOfSpare
+  const byCause = Map.groupBy(lost, (id) => causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id) }))
+  return [...byCause]
+    .map(([mistake, inputs]) => ({ ...(mistake && { mistake }), inputs, trail: shortened(trails.of(inputs[0] ?? 0)) }))
+    .sort((a, b) => b.inputs.length - a.inputs.length)
+}
+
+function shortened(events: readonly InputEvent[]): LossCause['trail'] {
+  const leftOut = events.length - KEPT.first - KEPT.last
+  if (leftOut <= 1) return events.map(withStorableText)
+  return [...shortened(events.slice(0, KEPT.first)), { leftOut }, ...shortened(events.slice(-KEPT.last))]
+}
+
+function withStorableText<Request extends { readonly text?: string }>(request: Request): Request {
+  if (request.text === undefined) return request
+  const text = hideSecrets(request.text).trim()
+  return { ...request, text: text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH - 1)}…` : text }
+}

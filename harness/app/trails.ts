@@ -1,0 +1,133 @@
+/** Records what the relays see of each input: its deliveries, the requests that name it, its acknowledgement, and the faults between them. */
+import type { Message, ServiceRequest } from '../contracts/service-support.ts'
+import { BROKERS, type InputEvent } from '../core/results/service.ts'
+import { idsInRequest } from './ids.ts'
+
+/** A request is known by its place, and by its number among the requests to that place which name the same input. */
+export type Position = {
+  readonly input: number
+  readonly place: string
+  readonly number: number
+  /** The request names no input itself, but directly follows that one on its connection, as a transaction's commit does. */
+  readonly follows: boolean
+  readonly text: string | undefined
+}
+
+export type TracedRequest = {
+  readonly instance: string
+  readonly place: string
+  readonly positions: readonly Position[]
+  note(what: 'passed' | 'held' | 'failed'): void
+}
+
+/** Follows one connection. */
+export type Tap = {
+  trace(request: ServiceRequest, bytes: Buffer): TracedRequest
+  noteDelivery(message: Message): void
+}
+
+type KnownInputs = {
+  has(id: number): boolean
+  /** The input has no result yet, and no step was blamed for that. */
+  isOpen(id: number): boolean
+  namedBy(message: Message): readonly number[]
+}
+
+/** Most protocols send a statement, a path or a key as text near the start of a request. */
+const FIRST_TEXT = /[A-Za-z][ -~]{5,}/
+const SEARCHED_BYTES = 512
+
+export class Trails {
+  /** The kinds of event that any input has had. The absence of another kind proves nothing, since the relay may be unable to see it. */
+  readonly seen: Set<InputEvent['what']> = new Set()
+  /** For each input and instance, the requests in the order of their arrival. */
+  readonly positions: Map<string, Position[]> = new Map()
+  /** The number of requests to each place that could carry results. */
+  readonly requestsTo: Map<string, number> = new Map()
+  readonly #inputs: KnownInputs
+  readonly #events = new Map<number, InputEvent[]>()
+  /** The inputs that the present process of each instance has had to do with. */
+  readonly #touched = new Map<string, Set<number>>()
+
+  constructor(inputs: KnownInputs) {
+    this.#inputs = inputs
+  }
+
+  of(input: number): readonly InputEvent[] {
+    return this.#events.get(input) ?? []
+  }
+
+  tap(instance: string, place: string): Tap {
+    let previous: readonly Position[] = []
+    return {
+      noteDelivery: (message) => {
+        for (const input of this.#inputs.namedBy(message)) this.#note(input, { what: 'delivered', instance })
+      },
+      trace: (request, bytes) => {
+        if (place === BROKERS && request.kind !== 'outputs') return this.#traced(instance, place, [], request)
+        this.requestsTo.set(place, (this.requestsTo.get(place) ?? 0) + 1)
+        const text = place === BROKERS ? undefined : FIRST_TEXT.exec(bytes.toString('latin1', 0, SEARCHED_BYTES))?.[0]
+        const ids = idsInRequest(bytes, this.#inputs.has)
+        const followed = ids.length > 0 || place === BROKERS ? [] : previous
+        previous = ids.map((input) => {
+          const { length } = this.#positionsOf(input, instance).filter((each) => each.place === place && !each.follows)
+          return { input, place, number: length + 1, follows: false, text }
+        })
+        const positions = [...previous, ...followed.map((each) => ({ ...each, follows: true, text }))]
+        for (const position of positions) this.#positionsOf(position.input, instance).push(position)
+        return this.#traced(instance, place, positions, request)
+      },
+    }
+  }
+
+  /** Adds a fault or an exit to the trail of each input that the instance may still be working on. */
+  noteOnInstance(instance: string, what: 'reset' | 'terminated' | 'killed' | 'exited'): void {
+    const touched = this.#touched.get(instance) ?? new Set()
+    for (const input of touched)
+      if (this.#inputs.isOpen(input)) this.#note(input, { what, instance })
+      else touched.delete(input)
+  }
+
+  forgetProcess(instance: string): void {
+    this.#touched.delete(instance)
+  }
+
+  #traced(instance: string, place: string, positions: readonly Position[], request: ServiceRequest): TracedRequest {
+    let noted: string | undefined
+    const note: TracedRequest['note'] = (what) => {
+      if (what === noted) return
+      // A request without an id may belong to the next input, so it is worth noting only if something happens to it.
+      for (const { input, text, follows } of positions)
+        if (!follows || what !== 'passed' || noted !== undefined)
+          this.#note(input, { what, instance, place, ...(text && { text }) })
+      if (what === 'passed' && request.settles !== undefined) this.#settle(instance, request.settles)
+      noted = what
+    }
+    return { instance, place, positions, note }
+  }
+
+  #settle(instance: string, { how, messages }: NonNullable<ServiceRequest['settles']>): void {
+    const inputs = messages.flatMap((message) => this.#inputs.namedBy(message))
+    const newest = inputs.reduce((most, input) => Math.max(most, input), 0)
+    for (const input of inputs) {
+      // Each commit of offsets also covers all earlier inputs.
+      const latest = this.of(input).findLast(({ what }) => what === 'delivered' || what === how)
+      if (latest?.what !== how) this.#note(input, { what: how, instance, ...(input < newest && { withLater: true }) })
+    }
+  }
+
+  #positionsOf(input: number, instance: string): Position[] {
+    return entryOf(this.positions, `${input} ${instance}`, [])
+  }
+
+  #note(input: number, event: InputEvent): void {
+    this.seen.add(event.what)
+    entryOf(this.#events, input, []).push(event)
+    entryOf(this.#touched, event.instance, new Set()).add(input)
+  }
+}
+
+function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, empty: NoInfer<Value>): Value {
+  if (!map.has(key)) map.set(key, empty)
+  return map.get(key) as Value
+}
