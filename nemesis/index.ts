@@ -22,7 +22,16 @@ import { partition } from './families/partition.ts'
 import { pause } from './families/pause.ts'
 import { power } from './families/power.ts'
 import { rate } from './families/rate.ts'
-import { backlog, cutOff, disconnect, failOutputs, holdCommits, holdOutputs } from './families/requests.ts'
+import {
+  backlog,
+  cutOff,
+  disconnect,
+  failOutputs,
+  holdCommits,
+  holdOutputs,
+  holdRequest,
+  refuseOutputs,
+} from './families/requests.ts'
 import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
 import { transfer } from './families/transfer.ts'
@@ -83,6 +92,8 @@ export const MISHAPS: readonly PlanFamily[] = [
   failOutputs,
   backlog,
   hold,
+  holdRequest,
+  refuseOutputs,
 ]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */

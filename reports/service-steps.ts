@@ -1,6 +1,13 @@
 /** Describes the steps of a service's test, with their damage, the mistake to which it points, and the fix. */
 import type { RunRecord } from '../harness/core/results/record.ts'
-import type { LossCause, ServiceMistake, TriedStep } from '../harness/core/results/service.ts'
+import {
+  type LossCause,
+  placeText,
+  type ServiceMistake,
+  type ServicePoint,
+  type TriedPoint,
+  type TriedStep,
+} from '../harness/core/results/service.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
 import { SERVICE_STEPS, type StepName } from '../harness/core/service.ts'
 import { damageText } from './crash-points.ts'
@@ -20,6 +27,10 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   'skips-unfinished': [
     'takes an input for done after an attempt that stored only a part of it',
     'Note an input as done in the transaction of its result, or after its last write. If it comes again before that, repeat all writes.',
+  ],
+  'commits-ahead': [
+    'commits a finished input while an earlier one is unfinished',
+    'Commit only up to the oldest unfinished input. A commit covers all earlier inputs of its partition or channel.',
   ],
   'drops-at-shutdown': [
     'gives up unfinished inputs when it shuts down',
@@ -43,6 +54,7 @@ const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: st
   'kill-before-output': ['killed the service', 'outputs'],
   'kill-before-commit': ['killed the service', 'commits'],
   shutdown: ['sent a backlog and stopped the service with SIGTERM'],
+  'refuse-outputs': ["let the service's outputs fail for a while"],
   'kill-brokers': ['killed brokers and started them again'],
 }
 
@@ -54,6 +66,8 @@ export function fixedSteps({ app }: RunRecord): readonly TriedStep[] {
 export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text: string; readonly tone: string } {
   const { outcome, stuckNs, recoveredNs, lost, mistake } = step
   if (outcome === 'not-tried') return { text: 'not tried', tone: 'unknown' }
+  if (outcome === 'not-checked' && lost.length === 0 && mistake === undefined)
+    return { text: 'not checked', tone: 'not-applicable' }
   const doubt = outcome === 'not-reached' ? 'not reached' : recoveredNs === undefined && 'no recovery seen'
   // While inputs are unaccounted for, any step may have lost them.
   const isClear = !doubt && totalsOf(record).lost?.isExact === true
@@ -66,6 +80,28 @@ export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text
   ]
   const tone = lost.length > 0 || mistake !== undefined ? 'invalid' : isClear ? 'valid' : 'unknown'
   return { text: parts.filter(Boolean).join(', ') || 'reached', tone }
+}
+
+/** Returns a text such as 'request 2 of 3 to localhost:5432'. */
+function pointName({ place, request }: ServicePoint): string {
+  if (request?.follows) return `the next request to ${placeText(place)}`
+  const which =
+    request === undefined
+      ? 'any request'
+      : request.of === 1
+        ? 'the request'
+        : `request ${request.number} of ${request.of}`
+  return `${which} to ${placeText(place)}`
+}
+
+export function pointTitle(point: ServicePoint): string {
+  return pointName(point) + (point.text === undefined ? '' : ` (${point.text})`)
+}
+
+export function pointOutcome({ outcome, lost }: TriedPoint, record: RunRecord): ReturnType<typeof stepOutcome> {
+  if (lost.length > 0) return { text: `${count(lost.length)} lost`, tone: 'invalid' }
+  const isClear = outcome === 'reached' && totalsOf(record).lost?.isExact === true
+  return isClear ? { text: 'none lost', tone: 'valid' } : { text: outcome.replace('-', ' '), tone: 'unknown' }
 }
 
 /** The records of 0.6.0 have one mistake for all losses of a step. */
@@ -169,8 +205,11 @@ export function serviceCause(
   return { why: why.filter(Boolean).join(' '), next: [...fixes].join(' ') || search }
 }
 
-function occasionOf({ name, outcome }: TriedStep): string {
-  if (outcome === 'not-reached') return `Ordeal began the step ${name}`
+function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {
+  if (outcome === 'not-reached' || outcome === 'not-checked') return `Ordeal began the step ${name}`
+  const harmful = points.filter((point) => point.lost.length > 0)
+  if (lost.length > 0 && lost.every((id) => harmful.some((point) => point.lost.includes(id))))
+    return `Ordeal killed the service while it held back ${harmful.map(pointTitle).join(', and again at ')}`
   const [did, held] = OCCASIONS[name as StepName]
   return `Ordeal ${did}${held && outcome === 'reached' ? ` while its ${held} were held back` : ''}`
 }

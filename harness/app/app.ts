@@ -8,6 +8,7 @@ import type { FollowedInstance, ServiceBroker } from '../contracts/service-suppo
 import { until, type Wait } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import { limitsInForce, logIsFull } from '../core/node-limits.ts'
+import type { ServicePoint } from '../core/results/service.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { UndoList } from '../runtime/host/cleanup.ts'
 import { startKeeper } from '../runtime/local/local-cluster.ts'
@@ -16,6 +17,7 @@ import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
 import { idsIn } from './ids.ts'
 import { type AppProgram, type Instance, type InstanceParts, prepareInstance } from './instance.ts'
+import { pointsOf } from './points.ts'
 import { portsWithInstances } from './ports.ts'
 import { noteProgramSecrets } from './program-secrets.ts'
 import { Trails } from './trails.ts'
@@ -61,6 +63,8 @@ export class App {
   quietMs = 0
   /** This is 0 unless the application seems to commit on a timer. */
   commitEveryMs = 0
+  /** The requests that one input causes, once `learnPoints` has found them. */
+  points: readonly ServicePoint[] = []
   readonly #parts: AppParts
   readonly #ending = new AbortController()
   readonly #logFull = new AbortController()
@@ -91,10 +95,9 @@ export class App {
     return this.count(this.scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
   }
 
-  /** What the relayed requests to databases have shown of the inputs. */
-  get databaseShows(): 'ids' | 'encrypted' | 'nothing' {
-    if (this.instances.some(({ database }) => database.showsIds)) return 'ids'
-    return this.instances.some(({ database }) => database.isEncrypted) ? 'encrypted' : 'nothing'
+  learnPoints(): void {
+    const handled = new Set(this.feeds.flatMap(({ ledger }) => ledger.shown))
+    this.points = pointsOf(this.trails, handled.size)
   }
 
   /** Begins to follow the instances' requests, unless that has begun already. */

@@ -2,7 +2,6 @@
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { InputEvent, LossCause, TriedStep } from '../core/results/service.ts'
 import { causeOfLoss } from './mistakes.ts'
-import { usualRequests } from './points.ts'
 import type { ServiceTest } from './service-test.ts'
 import type { BegunStep } from './steps.ts'
 
@@ -18,14 +17,26 @@ export function blameSteps(
   afterId: number,
 ): readonly TriedStep[] {
   const { inputs } = service.feed.ledger
+  if (service.app.points.length === 0) service.app.learnPoints()
   return steps.map((step, i) => {
     const own = lost.filter((id) => inputs.get(id)?.missingSince === i)
     const twice = [...inputs.values()].flatMap(({ id, twiceSince }) => (id > afterId && twiceSince === i ? id : []))
+    const points = step.points?.map((point) => ({
+      ...withStorableText(point),
+      lost: own.filter((id) => point.lost.includes(id)),
+    }))
     const causes = causesOf(own, step, service)
     const ofOthers =
       step.stuckNs === undefined ? service.forbidsDuplicates && twice.length > 0 && 'not-idempotent' : 'stuck'
     const mistake = causes.find((cause) => cause.mistake)?.mistake ?? (own.length === 0 && ofOthers)
-    return { ...step, lost: own, twice, ...(causes.length > 0 && { causes }), ...(mistake && { mistake }) }
+    return {
+      ...step,
+      lost: own,
+      twice,
+      ...(points && { points }),
+      ...(causes.length > 0 && { causes }),
+      ...(mistake && { mistake }),
+    }
   })
 }
 
@@ -36,7 +47,10 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, broker, feed 
     step: step.name,
     habits: broker.habits(),
     seen: trails.seen,
-    usualRequests: usualRequests(trails).filter(({ follows }) => !follows).length,
+    usualRequests: app.points.filter(({ request }) => request?.follows === false).length,
+    endsWithCommit: app.points.some(({ request }) => request?.follows),
+    waitsForAnyResult:
+      step.points !== undefined && lost.every((id) => step.points?.some((point) => point.lost.includes(id))),
     deliveryLimit: broker.deliveryLimit?.() ?? Infinity,
   }
   const partitionOf = (id = 0) => feed.ledger.inputs.get(id)?.partition

@@ -103,7 +103,7 @@ function warningsOf(tested: Tested, { steps }: ServiceRecord): readonly string[]
   ].filter((warning) => warning !== false)
 }
 
-function notCheckedIn({ service, calm }: Tested): readonly string[] {
+function notCheckedIn({ service, calm, steps }: Tested): readonly string[] {
   const { app, feed, broker } = service
   return [
     !app.areResultsRelayed &&
@@ -116,6 +116,7 @@ function notCheckedIn({ service, calm }: Tested): readonly string[] {
     feed.partitions.length === 1 &&
       broker.partitions > 2 &&
       'All inputs had the same key, so only one partition was tested.',
+    ...steps.notChecked,
     ...notShownBySetup(service),
   ].filter((sentence) => sentence !== false)
 }

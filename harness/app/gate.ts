@@ -1,4 +1,4 @@
-/** All requests of one instance pass through its gate, which can hold back the outputs while the commits pass, or the reverse. */
+/** All requests of one instance pass through its gate, which can hold back the outputs, the commits or one request, or let the outputs fail. */
 import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
 import { frameSplitter } from '../contracts/split-frames.ts'
@@ -9,14 +9,28 @@ type Framed = ServiceRequest & { readonly frame: Buffer }
 type Waiting = Framed & { readonly traced: TracedRequest | undefined }
 
 /** `mayBeOvertaken` says that a commit may pass all that waits. */
-type Connection = { readonly stream: Transform; waiting: Waiting[]; mayBeOvertaken: boolean; consumes: boolean }
+type Connection = {
+  readonly stream: Transform
+  waiting: Waiting[]
+  mayBeOvertaken: boolean
+  consumes: boolean
+  separateOutputs: number
+}
 
-type Hold = { readonly kind: HeldRequests; held: number; readonly spared: Set<Connection> }
+/** Picks the one request that a hold is for. */
+export type Aim = (request: TracedRequest) => boolean
+
+/** A refusal resets the connection of each output, unless inputs come over it too. */
+type Hold = { readonly kind: HeldRequests | 'refusal' | Aim; held: number; readonly spared: Set<Connection> }
 
 export class Gate {
-  /** These counts only grow. `toServers` and `toDatabases` count connections, and `commitsPassed` counts only while outputs are held. */
+  /**
+   * `toServers` and `toDatabases` count connections, and `commitsPassed` counts only while outputs are held. `separateOutputs` are those
+   * on connections over which no input comes.
+   */
   readonly counts = {
     outputs: 0,
+    separateOutputs: 0,
     commits: 0,
     consume: 0,
     other: 0,
@@ -27,16 +41,27 @@ export class Gate {
   }
   /** The time at which the first request of each kind came. */
   readonly firstMs: { [kind in ServiceRequest['kind']]?: number } = {}
+  longestCommitGapMs = 0
+  #committedMs: number | undefined
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
   readonly #connections = new Set<Connection>()
 
-  hold(fault: number, kind: HeldRequests): void {
+  hold(fault: number, kind: Hold['kind']): void {
     if (!this.#holds.has(fault)) this.#holds.set(fault, { kind, held: 0, spared: new Set() })
   }
 
   heldBy(fault: number): number {
     return this.#holds.get(fault)?.held ?? 0
+  }
+
+  /** True if a hold of one request has found it here. */
+  get hasCaught(): boolean {
+    return this.#holds.values().some(({ kind, held }) => typeof kind === 'function' && held > 0)
+  }
+
+  get isRefusing(): boolean {
+    return this.#holdsOn('refusal').length > 0
   }
 
   /** The streams of the connections on which requests are held, and over which no input comes. */
@@ -57,9 +82,7 @@ export class Gate {
     const requestsOf = requestSplitter(reader)
     const take = async (chunk: Buffer): Promise<void> => {
       for (const request of requestsOf(chunk)) {
-        if (!request.continues) this.counts[request.kind] += 1
-        this.firstMs[request.kind] ??= performance.now()
-        connection.consumes ||= request.kind === 'consume'
+        if (!request.continues) this.#count(connection, request.kind)
         if (request.after !== undefined) await request.after
         this.#offer(connection, { ...request, traced: tap?.trace(request, request.frame) })
       }
@@ -72,7 +95,7 @@ export class Gate {
         done()
       },
     })
-    const connection: Connection = { stream, waiting: [], mayBeOvertaken: true, consumes: false }
+    const connection: Connection = { stream, waiting: [], mayBeOvertaken: true, consumes: false, separateOutputs: 0 }
     this.#connections.add(connection)
     stream.on('reply', (bytes: Buffer) => {
       for (const message of reader.deliveredIn?.(bytes) ?? []) tap?.noteDelivery(message)
@@ -80,39 +103,64 @@ export class Gate {
     return stream.once('close', forget)
   }
 
+  #count(connection: Connection, kind: ServiceRequest['kind']): void {
+    const nowMs = performance.now()
+    this.counts[kind] += 1
+    this.firstMs[kind] ??= nowMs
+    connection.consumes ||= kind === 'consume'
+    const separate = connection.consumes ? 0 : connection.separateOutputs + Number(kind === 'outputs')
+    this.counts.separateOutputs += separate - connection.separateOutputs
+    connection.separateOutputs = separate
+    if (kind !== 'commits') return
+    this.longestCommitGapMs = Math.max(this.longestCommitGapMs, nowMs - (this.#committedMs ?? nowMs))
+    this.#committedMs = nowMs
+  }
+
   #offer(connection: Connection, request: Waiting): void {
-    const { kind, continues, mayOvertakeOutputs = false, frame } = request
+    const { kind, mayOvertakeOutputs = false, frame, traced } = request
     const { waiting, stream } = connection
     if (stream.destroyed) return
-    // The rest of a request that has begun to pass must follow it.
-    const holds = continues ? [] : this.#holdsOn(kind).filter(({ spared }) => !spared.has(connection))
+    const holds = [...this.#holds.values()].filter((hold) => appliesTo(hold, connection, request))
     for (const hold of holds) hold.held += 1
+    if (holds.some((hold) => hold.kind === 'refusal')) {
+      traced?.note('failed')
+      return void stream.destroy(new Error('ordeal resets the connection'))
+    }
     const isFirst = waiting.length === 0
     if (holds.length > 0 || !(isFirst || (mayOvertakeOutputs && connection.mayBeOvertaken))) {
       connection.mayBeOvertaken = (isFirst || connection.mayBeOvertaken) && kind === 'outputs'
       waiting.push(request)
-      request.traced?.note('held')
+      traced?.note('held')
       if (kind === 'commits' && holds.length === 0) this.#spare(connection)
       return
     }
-    if (kind === 'commits' && this.#holdsOn('outputs').length > 0) {
+    if (kind === 'commits' && (this.#holdsOn('outputs').length > 0 || this.hasCaught)) {
       this.counts.commitsPassed += 1
       if (!isFirst) this.counts.overtaking += 1
     }
-    request.traced?.note('passed')
+    traced?.note('passed')
     stream.push(frame)
   }
 
   /** A commit waits behind held outputs. If another connection has some too, only that one need be slow, and the commit can do its harm. */
   #spare(connection: Connection): void {
     if (![...this.#connections].some((other) => other !== connection && other.waiting.length > 0)) return
-    for (const { spared } of this.#holdsOn('outputs')) spared.add(connection)
+    const holds = this.#holdsOn('outputs').filter(({ spared }) => !spared.has(connection))
+    if (holds.length === 0) return
+    for (const { spared } of holds) spared.add(connection)
     for (const request of connection.waiting.splice(0)) this.#offer(connection, request)
   }
 
-  #holdsOn(kind: ServiceRequest['kind']): readonly Hold[] {
+  #holdsOn(kind: Hold['kind']): readonly Hold[] {
     return [...this.#holds.values()].filter((hold) => hold.kind === kind)
   }
+}
+
+function appliesTo({ kind, spared }: Hold, connection: Connection, request: Waiting): boolean {
+  // The rest of a request that has begun to pass must follow it.
+  if (request.continues || spared.has(connection)) return false
+  if (typeof kind === 'function') return request.traced !== undefined && kind(request.traced)
+  return kind === 'refusal' ? request.kind === 'outputs' && !connection.consumes : request.kind === kind
 }
 
 /** Joins the frames of a request, because its input's id may be in the last one. Another frame between them ends the joining. */

@@ -221,6 +221,8 @@ export class Instance {
     if (isOwnExit) this.#own.trails.noteOnInstance(this.name, 'exited')
     this.#cleanedUp = this.#cleanUp().finally(() => this.#own.trails.forgetProcess(this.name))
     await Promise.all([this.#cleanedUp, isOwnExit && sleep(RESTART_MS, this.#signal)])
+    // A start while the outputs still fail would end in the next exit, and each exit uses up a delivery of the instance's inputs.
+    if (isOwnExit) await until({ withinMs: Infinity, signal: this.#signal }, () => !this.gate.isRefusing)
     if (isOwnExit && this.#shouldRun) await this.start()
   }
 

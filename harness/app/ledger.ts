@@ -83,6 +83,11 @@ export class Ledger {
     return this.#recentMs.length
   }
 
+  get open(): readonly number[] {
+    return [...this.inputs.keys().filter((id) => this.isOpen(id))]
+  }
+
+  /** An input is open until it has a result, or a step is blamed for its lack. */
   isOpen(id: number): boolean {
     const input = this.inputs.get(id)
     return input?.results === 0 && input.missingSince === undefined

@@ -8,6 +8,10 @@ export type Evidence = {
   readonly seen: ReadonlySet<InputEvent['what']>
   /** This many requests name an input that is handled without a fault. It is 0 if the ids cannot be seen. */
   readonly usualRequests: number
+  /** A request without an id usually follows the last of those, as a transaction's commit does. */
+  readonly endsWithCommit: boolean
+  /** The step lost nothing while all outputs were held, so the service commits only once some result is stored. */
+  readonly waitsForAnyResult: boolean
   readonly deliveryLimit: number
   /** The input went to the partition that was empty until all instances were down. */
   readonly isOfSpare: boolean
@@ -35,10 +39,13 @@ export function causeOfLoss(events: readonly InputEvent[], evidence: Evidence): 
 }
 
 /** The service gave the input up, although its result is missing. */
-function causeOfGivingUp({ earlier, last }: Attempts, evidence: Evidence): ServiceMistake | undefined {
+function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake | undefined {
+  const isCommitted = !evidence.endsWithCommit || attempts.last.some(isPassedFollower)
+  const last = attempts.last.filter((event) => !isPassedFollower(event))
   const passed = last.filter(({ what }) => what === 'passed').length
   const blocked = last.slice(last.findLastIndex(({ what }) => what === 'passed') + 1).find(isRequest)
-  if (blocked === undefined && passed > 0 && passed >= evidence.usualRequests) return causeOfVanishing(evidence)
+  if (blocked === undefined && isCommitted && passed > 0 && passed >= evidence.usualRequests)
+    return causeOfVanishing(evidence)
   if (habitOf(evidence, 'auto-ack')) return 'auto-ack'
   const ack = indexIn(last, 'acknowledged')
   const error = indexIn(last, 'failed', 'reset')
@@ -46,13 +53,14 @@ function causeOfGivingUp({ earlier, last }: Attempts, evidence: Evidence): Servi
   if (error >= 0 && error < ack) return indexIn(last.slice(error, ack), 'passed') < 0 ? 'ignored-error' : undefined
   const sigterm = indexIn(last, 'terminated')
   if (sigterm >= 0 && (sigterm < ack || ack < 0)) return 'drops-at-shutdown'
-  if (blocked === undefined && earlier.some(isRequest)) return 'skips-unfinished'
+  if (blocked === undefined && attempts.earlier.some(isRequest)) return 'skips-unfinished'
   // Without a view of the acknowledgement, only a kill shows that it came before any error.
   const isCutShort =
     ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || indexIn(last, 'killed', 'exited') >= 0
   if (!isCutShort) return evidence.usualRequests === 0 ? causeOfVanishing(evidence) : undefined
   const isPublish = blocked?.place === BROKERS || evidence.usualRequests === 0
   if (isPublish && habitOf(evidence, 'no-confirms')) return 'no-confirms'
+  if (evidence.waitsForAnyResult && last[ack]?.withLater) return 'commits-ahead'
   return habitOf(evidence, 'timed-commits') ?? 'early-commit'
 }
 
@@ -68,6 +76,10 @@ function habitOf({ habits }: Evidence, ...suspects: readonly Habit[]): Habit | u
 
 function indexIn(events: readonly InputEvent[], ...wanted: readonly InputEvent['what'][]): number {
   return events.findIndex(({ what }) => wanted.includes(what))
+}
+
+function isPassedFollower({ what, follows }: InputEvent): boolean {
+  return what === 'passed' && follows === true
 }
 
 function isRequest({ place }: InputEvent): boolean {

@@ -2,7 +2,9 @@
 import { type AsyncPorts, type Measurement, noSuchPort, type StepOf } from '../contracts/ports.ts'
 import { until } from '../contracts/until.ts'
 import type { App } from './app.ts'
+import type { Gate } from './gate.ts'
 import type { Instance } from './instance.ts'
+import { aimAt } from './points.ts'
 
 /** Kafka Connect commits only every 60 s. */
 export const SLOWEST_COMMIT_MS = 70_000
@@ -63,15 +65,40 @@ async function actOnRequests(app: App, step: StepOf<'requests'>, hit: readonly I
       for (const each of hit) each.cutOff(step.fault, false)
       for (const { gate } of hit) gate.release(step.fault)
       return { holds: false, detail: null }
-    case 'hold': {
-      const { fault, kind } = step
-      const held = () => total(({ gate }) => gate.heldBy(fault))
-      for (const { gate } of hit) gate.hold(fault, kind)
+    case 'hold':
       // The phase without faults has waited for both kinds of request.
-      if (app.count(kind) === 0) return { holds: true, changedNothing: true, detail: `the service sent no ${kind}` }
-      const withinMs = app.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, app.quietMs)
-      await until({ withinMs, signal: app.signal }, () => held() > 0)
-      return { holds: held() > 0, detail: { held: held() } }
+      return holdAt(app, step.fault, hit, step.kind, app.count(step.kind) === 0 && `the service sent no ${step.kind}`)
+    case 'refuse':
+      return holdAt(
+        app,
+        step.fault,
+        hit,
+        'refusal',
+        app.count('separateOutputs') === 0 && 'no connection carries only outputs',
+      )
+    case 'hold-one': {
+      if (app.points.length === 0) app.learnPoints()
+      const point = app.points[step.point - 1]
+      if (point === undefined) return { holds: false, detail: { points: app.points.length } }
+      const beganMs = performance.now()
+      const isNew = (id: number) => app.feeds.some(({ ledger }) => (ledger.inputs.get(id)?.sentMs ?? 0) > beganMs)
+      return holdAt(app, step.fault, hit, aimAt(point, isNew), false)
     }
   }
+}
+
+/** Begins a hold, and waits until a request has met it, unless there is a reason why none will. */
+async function holdAt(
+  app: App,
+  fault: number,
+  hit: readonly Instance[],
+  kind: Parameters<Gate['hold']>[1],
+  whyIdle: string | false,
+): Promise<Measurement> {
+  const held = () => hit.reduce((sum, { gate }) => sum + gate.heldBy(fault), 0)
+  for (const { gate } of hit) gate.hold(fault, kind)
+  if (whyIdle) return { holds: true, changedNothing: true, detail: whyIdle }
+  const withinMs = app.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, app.quietMs)
+  await until({ withinMs, signal: app.signal }, () => held() > 0)
+  return { holds: held() > 0, detail: { held: held() } }
 }

@@ -33,7 +33,7 @@ export class PrintedResults {
     const byInput = Map.groupBy(ids, (id) => id)
     // While an older result is still printed, so is every one that was written after it.
     if (this.#most.size > 0 && this.#latest.isDisjointFrom(byInput))
-      for (const id of this.#ledger.inputs.keys()) if (this.#ledger.isOpen(id)) this.mayBeUnread.add(id)
+      for (const id of this.#ledger.open) this.mayBeUnread.add(id)
     this.#latest = new Set(byInput.keys())
     for (const [id, { length }] of byInput) this.#most.set(id, Math.max(length, this.#most.get(id) ?? 0))
     return [...this.#most].flatMap(([id, count]) => Array(count).fill(id))

@@ -44,16 +44,13 @@ export function setupWarnings(service: ServiceTest): readonly string[] {
     : [`With --app, ordeal applies no settings to queues, so it left out ${ignored}. ${DECLARE}.`]
 }
 
-export function notShownBySetup({ app, broker, inputs, forbidsDuplicates }: ServiceTest): readonly string[] {
+export function notShownBySetup({ broker, inputs, forbidsDuplicates }: ServiceTest): readonly string[] {
   return [
     inputs.printed.isBlurred &&
       !forbidsDuplicates &&
       `Duplicates were not counted, because one line names several inputs. ${ONE_A_LINE}.`,
     inputs.asksForReplies &&
       'The inputs have reply-to, but ordeal did not read the replies. An input that was answered with an error counts as lost.',
-    app.scenario.results !== undefined &&
-      app.databaseShows === 'encrypted' &&
-      "The requests to the database are encrypted, so ordeal could not tell an input's write from its other requests.",
     ...(broker.notChecked?.() ?? []),
   ].filter((sentence) => sentence !== false)
 }

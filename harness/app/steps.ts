@@ -3,33 +3,18 @@
 import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
-import { sleep, until } from '../contracts/until.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
-import type { HeldRequests } from '../core/faults/requests.ts'
 import type { TriedStep } from '../core/results/service.ts'
-import { APP, STEP_TITLES, type StepName } from '../core/service.ts'
+import { STEP_TITLES, type StepName } from '../core/service.ts'
 import type { App } from './app.ts'
+import { STEP_FAULTS } from './step-faults.ts'
 import { asTask, type StepStage } from './step-stage.ts'
 import type { Recovery } from './waits.ts'
 
-const SHORT_HOLD_MS = 1_000
 /** A service that waits for one of its library's long timeouts is not stuck, but its authors should know. */
 const SLOW_RECOVERY_S = 60
-const TIMER_MARGIN = 1.3
-/** A killed leader stays dead until another broker leads, but for no longer than this. */
-const FAILOVER = { everyMs: 500, withinMs: 20_000 }
 
-const PARTLY_RELAYED =
-  'no relayed request had the id of an input, and the service has other connections ' +
-  '(give each database as {relay:HOST:PORT}, and a replica set of MongoDB with directConnection=true)'
-
-const HELD: { readonly [name in TriedStep['name']]?: HeldRequests } = {
-  disconnect: 'outputs',
-  'kill-before-output': 'outputs',
-  'kill-before-commit': 'commits',
-}
-
-/** A step whose damage is not known yet. */
+/** A step whose damage is not known yet. Each of its points lists as lost all inputs that had no result at its kill. */
 export type BegunStep = {
   -readonly [field in keyof Omit<TriedStep, 'lost' | 'twice' | 'mistake' | 'causes'>]: TriedStep[field]
 }
@@ -40,6 +25,7 @@ export type AwaitRecovery = (step: number, signal: AbortSignal) => Promise<Recov
 export class StepRunner implements ServiceSteps {
   readonly tried: BegunStep[] = []
   readonly warnings: string[] = []
+  readonly notChecked: string[] = []
   /** Why the service does not work, once that is so. */
   failure: Doubt | undefined
   /** A text for the status line. */
@@ -71,11 +57,13 @@ export class StepRunner implements ServiceSteps {
       }),
     )
     this.tried.push(...steps)
+    this.#app.learnPoints()
+    const commitGapMs = Math.max(0, ...this.#app.instances.map(({ gate }) => gate.longestCommitGapMs))
     try {
       for (const [i, step] of steps.entries()) {
         this.doing = `step ${i + 1} of ${steps.length}: ${STEP_TITLES[step.name as StepName]}`
         if (this.failure !== undefined) step.why = 'the service had stopped working'
-        else await this.#try(step, stage)
+        else await this.#try(step, stage, commitGapMs)
       }
     } catch (error) {
       if (!given.over.aborted) throw error
@@ -109,77 +97,40 @@ export class StepRunner implements ServiceSteps {
     ]
   }
 
-  async #try(step: BegunStep, stage: StepStage): Promise<void> {
+  async #try(step: BegunStep, stage: StepStage, commitGapMs: number): Promise<void> {
     const before = passedIn(this.#app)
+    const title = this.doing
+    const healAndRecover = async () => {
+      await stage.act({ do: 'heal', what: 'all' })
+      this.doing = `waiting for the service to work after step ${this.lastIndex + 1}`
+      if (this.failure === undefined) await this.#recover(step, stage)
+      this.doing = title
+      return this.failure === undefined
+    }
     Object.assign(step, { outcome: 'not-reached', beganNs: stage.nowNs() })
-    const why = await this.#injectFaults(step, stage)
+    const why = await STEP_FAULTS[step.name as StepName]({
+      app: this.#app,
+      support: this.#support,
+      cluster: this.#cluster,
+      stage,
+      step,
+      commitGapMs,
+      notChecked: this.notChecked,
+      recover: () => healAndRecover().finally(() => delete step.recoveredNs),
+      announce: (detail) => {
+        this.doing = `${title} (${detail})`
+      },
+    })
     const after = passedIn(this.#app)
     step.commitsPassed = after.commitsPassed - before.commitsPassed
     step.overtaking = after.overtaking - before.overtaking
     stage.over.throwIfAborted()
-    const held = HELD[step.name]
-    if (why !== undefined) step.why = why
+    if (why !== undefined) Object.assign(step, { outcome: 'not-reached', why })
     else {
-      step.outcome = held !== undefined && this.#app.count(held) === 0 ? 'nothing-to-hold' : 'reached'
+      if (step.outcome === 'not-reached') step.outcome = 'reached'
       delete step.why
     }
-    await stage.act({ do: 'heal', what: 'all' })
-    this.doing = `waiting for the service to work after step ${this.lastIndex + 1}`
-    if (this.failure === undefined) await this.#recover(step, stage)
-  }
-
-  /** Injects the faults of a step, and returns the reason if one of them did not take effect. */
-  async #injectFaults(step: BegunStep, stage: StepStage): Promise<string | undefined> {
-    const app = this.#app
-    const held = HELD[step.name]
-    if (held === 'outputs' && !app.areResultsRelayed && hasOwnConnections(app))
-      return "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
-    // The step is carried out all the same, since a loss that it finds is real.
-    const isSuspect = held === 'outputs' && relaysNoId(app) && hasOwnConnections(app)
-    const why = await this.#holdAndHit(step, stage)
-    return isSuspect ? PARTLY_RELAYED : why
-  }
-
-  async #holdAndHit(step: BegunStep, stage: StepStage): Promise<string | undefined> {
-    const { name } = step
-    const app = this.#app
-    const held = HELD[name]
-    if (held !== undefined) {
-      const longMs = Math.max(this.#support.holdMs, TIMER_MARGIN * app.commitEveryMs)
-      if (!(await inject(stage, `hold-${held}`))) return `no ${held} came that could be held`
-      await sleep(app.scenario.stallMs ?? (name === 'kill-before-output' ? longMs : SHORT_HOLD_MS), stage.over)
-    }
-    if (name === 'disconnect') return this.#disconnect(step, stage)
-    if (name === 'kill-brokers') return this.#killBrokers(stage)
-    if (name === 'shutdown' && !(await inject(stage, 'backlog'))) return 'the broker did not take the backlog'
-    const hasEnded = await inject(stage, name === 'shutdown' ? 'graceful-stop' : 'kill')
-    return hasEnded ? undefined : "the service's connections outlived its command, so the program itself was not hit"
-  }
-
-  /** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
-  async #disconnect(step: BegunStep, stage: StepStage): Promise<string | undefined> {
-    if (this.#support.acksNeedConnection && this.#app.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
-      await inject(stage, 'fail-outputs')
-      await stage.act({ do: 'heal', what: 'all' })
-      await this.#recover(step, stage)
-      delete step.recoveredNs
-      if (this.failure !== undefined) return undefined
-      await inject(stage, 'hold-outputs')
-    }
-    return (await inject(stage, 'disconnect')) ? undefined : 'the service had no connection'
-  }
-
-  async #killBrokers(stage: StepStage): Promise<string | undefined> {
-    const { victims } = this.#support
-    const leader = await this.#cluster.leader?.()
-    if (!(await inject(stage, 'kill', victims))) return 'no measurement confirmed the kill'
-    await sleep(FAILOVER.everyMs, stage.over)
-    if (victims === 'leader' && this.#app.scenario.nodes >= 3)
-      await until(
-        { ...FAILOVER, signal: stage.over },
-        async () => ((await this.#cluster.leader?.()) ?? leader) !== leader,
-      )
-    return undefined
+    await healAndRecover()
   }
 
   async #recover(step: BegunStep, { nowNs, over }: Pick<StepStage, 'nowNs' | 'over'>): Promise<void> {
@@ -197,23 +148,6 @@ export class StepRunner implements ServiceSteps {
     if (wasStuck)
       step.stuckNs ??= nowNs() - Math.round((performance.now() - (this.#app.instances[0]?.startedMs ?? 0)) * 1e6)
   }
-}
-
-function inject(stage: StepStage, family: string, nodes: string = APP): Promise<boolean> {
-  return stage.act({ do: 'fault', family, nodes, parameters: {} })
-}
-
-/** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
-function hasOwnConnections(app: App): boolean {
-  return app.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
-}
-
-/** The relay may lead to a cache, and not to the results. A test with `cluster()` does not say whether those are in a database. */
-function relaysNoId(app: App): boolean {
-  const isDatabase =
-    app.scenario.results !== undefined ||
-    app.instances.every(({ gate, database }) => gate.counts.outputs === database.outputs)
-  return isDatabase && app.count('toDatabases') > 0 && app.databaseShows === 'nothing'
 }
 
 function passedIn(app: App): Pick<BegunStep, 'commitsPassed' | 'overtaking'> {

@@ -14,8 +14,9 @@ export type Position = {
 }
 
 export type TracedRequest = {
-  readonly instance: string
   readonly place: string
+  /** Any request to a database may carry a result, but only an output to a broker. */
+  readonly mayBeResult: boolean
   readonly positions: readonly Position[]
   note(what: 'passed' | 'held' | 'failed'): void
 }
@@ -64,7 +65,7 @@ export class Trails {
         for (const input of this.#inputs.namedBy(message)) this.#note(input, { what: 'delivered', instance })
       },
       trace: (request, bytes) => {
-        if (place === BROKERS && request.kind !== 'outputs') return this.#traced(instance, place, [], request)
+        if (!mayBeResult(place, request)) return this.#traced(instance, place, [], request)
         this.requestsTo.set(place, (this.requestsTo.get(place) ?? 0) + 1)
         const text = place === BROKERS ? undefined : FIRST_TEXT.exec(bytes.toString('latin1', 0, SEARCHED_BYTES))?.[0]
         const ids = idsInRequest(bytes, this.#inputs.has)
@@ -84,8 +85,8 @@ export class Trails {
   noteOnInstance(instance: string, what: 'reset' | 'terminated' | 'killed' | 'exited'): void {
     const touched = this.#touched.get(instance) ?? new Set()
     for (const input of touched)
-      if (this.#inputs.isOpen(input)) this.#note(input, { what, instance })
-      else touched.delete(input)
+      if (!this.#inputs.isOpen(input)) touched.delete(input)
+      else if (this.of(input).at(-1)?.what !== what) this.#note(input, { what, instance })
   }
 
   forgetProcess(instance: string): void {
@@ -96,14 +97,13 @@ export class Trails {
     let noted: string | undefined
     const note: TracedRequest['note'] = (what) => {
       if (what === noted) return
-      // A request without an id may belong to the next input, so it is worth noting only if something happens to it.
       for (const { input, text, follows } of positions)
-        if (!follows || what !== 'passed' || noted !== undefined)
-          this.#note(input, { what, instance, place, ...(text && { text }) })
+        this.#note(input, { what, instance, place, ...(text && { text }), ...(follows && { follows }) })
+      if (what === 'failed' && positions.length === 0) this.noteOnInstance(instance, 'reset')
       if (what === 'passed' && request.settles !== undefined) this.#settle(instance, request.settles)
       noted = what
     }
-    return { instance, place, positions, note }
+    return { place, mayBeResult: mayBeResult(place, request), positions, note }
   }
 
   #settle(instance: string, { how, messages }: NonNullable<ServiceRequest['settles']>): void {
@@ -125,6 +125,10 @@ export class Trails {
     entryOf(this.#events, input, []).push(event)
     entryOf(this.#touched, event.instance, new Set()).add(input)
   }
+}
+
+function mayBeResult(place: string, { kind }: ServiceRequest): boolean {
+  return place !== BROKERS || kind === 'outputs'
 }
 
 function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, empty: NoInfer<Value>): Value {

@@ -5,7 +5,7 @@ import type { FaultOptions, Given, Nodes, Sides, StepOptions, Time } from './pla
 export type FamilyWithParameters =
   'kill' | 'power' | 'restart-storm' | 'rolling-restart' | 'partition' | 'halves' | 'bridge' | 'majorities-ring' | 'minority-third' | 'one-way' | 'cpu'
   | 'packet' | 'netem' | 'rate' | 'clock' | 'clock-jump' | 'wall-jump' | 'wall-drift' | 'wall-strobe' | 'disk' | 'lying-disk' | 'bit-flip' | 'upgrade' |
-  'client-lag' | 'wipe' | 'restore' | 'kill-process' | 'exec'
+  'client-lag' | 'wipe' | 'restore' | 'kill-process' | 'exec' | 'hold-request'
 
 export type DeclaredVerbs = {
   /** Cuts the nodes off from all others, both ways. */
@@ -123,4 +123,8 @@ export type DeclaredVerbs = {
   backlog(nodes: Nodes, options?: FaultOptions): Verb
   /** Holds the thread that writes the log line in `when`, while the rest of its server runs on. */
   hold(nodes: Nodes, options?: FaultOptions): Verb
+  /** Holds back one request of one input of your service (--app), and what follows it on its connection. */
+  holdRequest(nodes: Nodes, options?: FaultOptions & Given<{ point?: number }>): Verb
+  /** Resets the connection of each result of your service (--app), unless inputs come over it too. */
+  refuseOutputs(nodes: Nodes, options?: FaultOptions): Verb
 }

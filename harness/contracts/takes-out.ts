@@ -39,7 +39,7 @@ export function sparedBy(
 }
 
 export const FOR_INSTANCES =
-  'Use kill, pause or graceful-stop. A plan also has isolate, hold-outputs, hold-commits, fail-outputs, disconnect and backlog.'
+  'Use kill, pause or graceful-stop. A plan also has isolate, hold-outputs, hold-commits, hold-request, fail-outputs, refuse-outputs, disconnect and backlog.'
 
 /**
  * Returns true if the family's faults work on the instances of the user's service, which are local processes.

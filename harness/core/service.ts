@@ -21,11 +21,15 @@ export const SERVICE_STEPS = 'service-steps'
 /** The steps of `--nemesis service-steps`, in their order. */
 export const STEP_TITLES = {
   disconnect: 'hold the outputs, and reset the connections',
-  'kill-before-output': 'hold the outputs, and kill the service',
+  'kill-before-output': 'hold the outputs, then each request of an input, and kill the service',
   'kill-before-commit': 'hold the commits, and kill the service',
   shutdown: 'send a backlog, and stop the service with SIGTERM',
+  'refuse-outputs': 'let the outputs keep failing',
   'kill-brokers': 'kill brokers, and start them again',
 } as const
+
+/** The step `refuse-outputs` lasts this long, which outlasts the usual retries. */
+export const USUAL_OUTAGE = '15s'
 
 export type StepName = keyof typeof STEP_TITLES
 

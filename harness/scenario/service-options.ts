@@ -17,6 +17,10 @@ import { ownService } from '../workloads/own-service.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 
 const EXAMPLE = "Example: --system kafka --app 'BROKERS={brokers} ./billing' --from orders --to invoices"
+const STEP_FAMILIES = [
+  ...['hold-outputs', 'hold-commits', 'hold-request', 'fail-outputs', 'refuse-outputs'],
+  ...['cut-off', 'disconnect', 'backlog', 'kill', 'graceful-stop'],
+]
 const MAY_HAVE_SECRETS = ['app', 'message', 'results', 'encode', 'decode'] as const
 
 function supportOf(system: System): ServiceSupport {
@@ -55,8 +59,7 @@ export function serviceStepsPlan(item: string): FaultPlan | undefined {
   const unknown = chosen.find((step) => !Object.hasOwn(STEP_TITLES, step))
   if (unknown !== undefined) throw unknownName('UNKNOWN_TARGET', 'step', unknown, all)
   const serviceSteps = all.filter((step) => chosen.length === 0 || chosen.includes(step))
-  const uses = ['hold-outputs', 'hold-commits', 'fail-outputs', 'disconnect', 'backlog', 'kill', 'graceful-stop']
-  return { name, body: [], uses, serviceSteps }
+  return { name, body: [], uses: STEP_FAMILIES, serviceSteps }
 }
 
 /** Returns the service's commands in the form in which a run may store them. */

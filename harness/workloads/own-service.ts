@@ -2,7 +2,7 @@
 import * as v from 'valibot'
 import type { Workload } from '../contracts/workload.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
-import { leftoversSchema, READ_LEFTOVERS } from '../core/service.ts'
+import { leftoversSchema, READ_LEFTOVERS, USUAL_OUTAGE } from '../core/service.ts'
 import { sequence } from '../generator/sequence.ts'
 
 export const ownService: Workload = {
@@ -24,6 +24,12 @@ export const ownService: Workload = {
         'how long nothing may move before a result counts as missing; auto is 10s, or twice the longest delay without faults',
       values: ['auto'],
       default: 'auto',
+      takesDuration: true,
+    },
+    outage: {
+      summary: 'how long the outputs keep failing in the step refuse-outputs',
+      values: [USUAL_OUTAGE],
+      default: USUAL_OUTAGE,
       takesDuration: true,
     },
   },

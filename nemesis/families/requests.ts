@@ -1,6 +1,7 @@
 /** The faults between the user's service and its brokers. They hit only the instances of `--app` and `app()`. */
 
 import type { HeldRequests } from '../../harness/core/faults/requests.ts'
+import { readParameter } from '../../harness/core/plan/declaration.ts'
 import type { PlanFamily } from './built-in-family.ts'
 
 function onRequests(type: string, summary: string, sentence: string): Omit<PlanFamily, 'apply'> {
@@ -42,6 +43,32 @@ export const holdCommits: PlanFamily = holding(
   'commits',
   'holds back the commits or acknowledgements of your service (--app)',
 )
+
+const OF_POINT = { point: { min: 1, max: 1_000, help: "The request's number among those that one input causes." } }
+
+export const holdRequest: PlanFamily = {
+  ...onRequests(
+    'hold-request',
+    'holds back one request of one input of your service (--app), and what follows it on its connection',
+    'One request of {nodes} was held',
+  ),
+  parameters: OF_POINT,
+  plan: (_random, target) => ({ type: 'hold-request', target, parameters: { point: 1 } }),
+  apply: ({ id, hit, fault }) => [
+    { port: 'requests', do: 'hold-one', point: readParameter(fault, OF_POINT, 'point'), fault: id, nodes: hit },
+  ],
+  heal: holdOutputs.heal,
+}
+
+export const refuseOutputs: PlanFamily = {
+  ...onRequests(
+    'refuse-outputs',
+    'resets the connection of each result of your service (--app), unless inputs come over it too',
+    'The outputs of {nodes} kept failing',
+  ),
+  apply: ({ id, hit }) => [{ port: 'requests', do: 'refuse', fault: id, nodes: hit }],
+  heal: holdOutputs.heal,
+}
 
 export const cutOff: PlanFamily = {
   ...onRequests(

@@ -1,7 +1,16 @@
 /** Lists the steps of a service's test for a terminal. */
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { wrapped } from '../format.ts'
-import { aloneOption, causesText, fixedSteps, furtherAdvice, stepOutcome, worstStep } from '../service-steps.ts'
+import {
+  aloneOption,
+  causesText,
+  fixedSteps,
+  furtherAdvice,
+  pointOutcome,
+  pointTitle,
+  stepOutcome,
+  worstStep,
+} from '../service-steps.ts'
 import { visibleLine } from '../visible.ts'
 import { tableLines } from './table.ts'
 
@@ -13,7 +22,10 @@ export function serviceStepLines(record: RunRecord, anomaly: string | undefined,
     steps.map((step) => [step.name, [stepOutcome(step, record).text, causesText(step)].filter(Boolean).join(': ')]),
   )
   const lines = steps.flatMap((step, i) => {
-    const details = furtherAdvice(step, record, anomaly)
+    const points = (step.points ?? []).map(
+      (point, at) => `point ${at + 1}, ${pointTitle(point)}: ${pointOutcome(point, record).text}`,
+    )
+    const details = [...points, ...furtherAdvice(step, record, anomaly)]
     return [rows[i] ?? '', ...details.flatMap((text) => wrapped(text, width - 2)).map((part) => `  ${part}`)]
   })
   return [...lines, ...(worst && steps.length > 1 ? [`Run one alone with ${aloneOption(worst)}`] : [])].map(visibleLine)

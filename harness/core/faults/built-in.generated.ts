@@ -5,7 +5,8 @@ export const FAMILY_VERBS: readonly string[] = [
   'kill', 'pause', 'power', 'restart-storm', 'rolling-restart', 'partition', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way',
   'client-cut', 'client-stall', 'client-reset', 'cpu', 'packet', 'netem', 'rate', 'clock', 'clock-jump', 'wall-jump', 'wall-drift', 'wall-strobe',
   'disk', 'transfer', 'members', 'lying-disk', 'bit-flip', 'upgrade', 'graceful-stop', 'full-disk', 'lost-reply', 'client-lag', 'wipe', 'backup',
-  'restore', 'kill-process', 'exec', 'hold-outputs', 'hold-commits', 'cut-off', 'disconnect', 'fail-outputs', 'backlog', 'hold'
+  'restore', 'kill-process', 'exec', 'hold-outputs', 'hold-commits', 'cut-off', 'disconnect', 'fail-outputs', 'backlog', 'hold', 'hold-request',
+  'refuse-outputs'
 ]
 
 /** The families that act on the links between nodes. */

@@ -6,8 +6,9 @@ export type HeldRequests = 'outputs' | 'commits'
 /** It holds if this fault has held a request, cut or reset a connection, or sent its backlog. */
 export type RequestsCheck = { readonly port: 'requests'; readonly fault: number }
 
-/** The steps `hold` and `cut-off` stay in force until the step `pass` ends them. `hold` waits for a request to hold before it returns. */
+/** The steps `hold`, `hold-one`, `refuse` and `cut-off` stay in force until the step `pass` ends them. The first three wait for a request to hit. */
 export type RequestsStep = RequestsCheck & { readonly nodes: readonly string[] } & (
     | { readonly do: 'hold'; readonly kind: HeldRequests }
-    | { readonly do: 'cut-off' | 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
+    | { readonly do: 'hold-one'; readonly point: number }
+    | { readonly do: 'refuse' | 'cut-off' | 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
   )

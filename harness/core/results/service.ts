@@ -26,6 +26,8 @@ export type ServiceMistake =
   | 'ignored-error'
   /** It takes an input for done, because an earlier attempt has begun it or stored a part of it. */
   | 'skips-unfinished'
+  /** It commits a finished input, although an earlier one is still unfinished. */
+  | 'commits-ahead'
   /** After SIGTERM, it gives up inputs that it has not finished. */
   | 'drops-at-shutdown'
   /** It skips what a partition held before its group's first commit there. */
@@ -41,6 +43,27 @@ export type ServiceMistake =
 /** This is the place of a request to any broker. That of a request to a database is HOST:PORT. */
 export const BROKERS = 'brokers'
 
+export function placeText(place: string): string {
+  return place === BROKERS ? 'the brokers' : place
+}
+
+/** One of the requests that an input causes. The service can be killed while it is held. */
+export type ServicePoint = {
+  readonly place: string
+  /**
+   * The request has this number among those to its place that name the input, or it directly follows the one that has.
+   * If the requests to the place show no ids, this is absent, and any of them counts.
+   */
+  readonly request?: { readonly number: number; readonly of: number; readonly follows: boolean }
+  /** The first readable text of such a request to a database. */
+  readonly text?: string
+}
+
+export type TriedPoint = ServicePoint & {
+  readonly outcome: 'reached' | 'not-reached' | 'not-tried' | 'left-out'
+  readonly lost: readonly number[]
+}
+
 /** One thing that a relay saw of an input, or that happened to an instance which had the input. */
 export type InputEvent = {
   readonly what:
@@ -55,6 +78,8 @@ export type InputEvent = {
   /** Only a request has a place. One to a database also has its first readable text. */
   readonly place?: string
   readonly text?: string
+  /** The request names no input, but directly followed one that names this input. It may be a commit, or belong to the next input. */
+  readonly follows?: true
   /** The same acknowledgement covered a later input too. */
   readonly withLater?: true
 }
@@ -71,8 +96,8 @@ export type LossCause = {
 export type TriedStep = Damage & {
   /** 'faults' stands for all faults of a run that has a plan or random faults in place of the steps. */
   readonly name: StepName | 'faults'
-  /** 'nothing-to-hold' means that the service sends no such requests. The rest of the step was done. */
-  readonly outcome: 'reached' | 'nothing-to-hold' | 'not-reached' | 'not-tried'
+  /** With 'nothing-to-hold', the service sends no such requests, and the rest of the step was done. With 'not-checked', none of it fits the service. */
+  readonly outcome: 'reached' | 'nothing-to-hold' | 'not-checked' | 'not-reached' | 'not-tried'
   /** The reason why the step was not reached or not tried. */
   readonly why?: string
   readonly beganNs?: number
@@ -88,6 +113,8 @@ export type TriedStep = Damage & {
   readonly mistake?: ServiceMistake
   /** All causes of the losses, the most frequent first. The records of 0.6.0 have only `mistake`. */
   readonly causes?: readonly LossCause[]
+  /** After the hold of all outputs, `kill-before-output` tries these in turn. Their losses are among those of the step. */
+  readonly points?: readonly TriedPoint[]
 }
 
 export type ServiceRecord = {

@@ -11,7 +11,14 @@ const billing = (system, style) =>
   `'${process.execPath}' '${join(import.meta.dirname, 'billing.mjs')}' ${ADDRESS[system]} ${style}`
 
 async function tested(system, style, options) {
-  const usual = { system, nodes: 1, from: 'orders', to: 'invoices', settings: { quiet: '3s' }, out: temporaryFolder() }
+  const usual = {
+    system,
+    nodes: 1,
+    from: 'orders',
+    to: 'invoices',
+    settings: { quiet: '3s', outage: '2s' },
+    out: temporaryFolder(),
+  }
   return (await run({ ...usual, app: billing(system, style), ...options })).record
 }
 
@@ -19,7 +26,10 @@ describeWithEngine('a service on a real broker', () => {
   it.each(['kafka', 'rabbitmq'])('passes all steps on %s if it is correct', async (system) => {
     const { verdict, reasons, app } = await tested(system, 'right', { stallTime: '1s' })
     expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
-    expect(app.steps.map(({ outcome }) => outcome)).toEqual(Array(5).fill('reached'))
+    // On RabbitMQ, this service publishes on the connection over which it consumes.
+    const ofRefusal = system === 'kafka' ? 'reached' : 'not-checked'
+    expect(app.steps.map(({ outcome }) => outcome)).toEqual([...Array(4).fill('reached'), ofRefusal, 'reached'])
+    expect(app.steps[1].points).toMatchObject([{ place: 'brokers', outcome: 'reached' }])
   })
 
   it.each([

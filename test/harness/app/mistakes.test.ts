@@ -48,8 +48,21 @@ it.each([
   ['', { habits: ['rejects', 'timed-commits'] }, undefined],
   ['delivered passed:db passed:brokers acknowledged', { step: 'kill-brokers', habits: ['leader-acks'] }, 'leader-acks'],
   ['delivered passed:db passed:brokers acknowledged killed', { habits: ['leader-acks'] }, undefined],
+  ['delivered passed:db acknowledged passed:db killed', { endsWithCommit: true }, 'early-commit'],
+  ['delivered held:db acknowledged killed', { waitsForAnyResult: true }, 'early-commit'],
   ['delivered killed', BLIND, 'early-commit'],
   ['delivered reset killed', BLIND, undefined],
 ])('the events "%s" with %j point to %s', (words, more, mistake) => {
   expect(causeOfLoss(trail(words), { ...USUAL, ...more })).toBe(mistake)
 })
+
+it.each([
+  [true, 'commits-ahead'],
+  [false, 'timed-commits'],
+])(
+  "a later input's commit covers a held one, and the service waits for any result: %s",
+  (waitsForAnyResult, mistake) => {
+    const events = trail('delivered held:db acknowledged killed').map((event) => ({ ...event, withLater: true }))
+    expect(causeOfLoss(events, { ...USUAL, habits: ['timed-commits'], waitsForAnyResult })).toBe(mistake)
+  },
+)

@@ -24,9 +24,9 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
   it('passes a correct service that exits at every error, and counts its duplicates', async () => {
     const { verdict, reasons, app } = await tested('exits')
     expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
-    expect(app.steps.map(({ outcome }) => outcome)).toEqual(Array(5).fill('reached'))
+    expect(app.steps.map(({ outcome }) => outcome)).toEqual([...Array(4).fill('reached'), 'not-checked', 'reached'])
     expect(app.steps[2].twice).not.toEqual([])
-    expect(app.exits).toBe(2)
+    expect(app.exits).toBe(4)
   })
 
   it('blames an early acknowledgement on the steps that hold outputs', async () => {

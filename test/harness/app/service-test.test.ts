@@ -258,6 +258,41 @@ it.each([
   expect(steps.warnings).toHaveLength(warnings)
 })
 
+it('tries the first and the last three of many points, and says which it left out', async () => {
+  skipWaits()
+  const { app, signal } = fed()
+  const request = (number) => ({ place: 'db', request: { number, of: 8, follows: false } })
+  app.learnPoints = () => Object.assign(app, { points: [1, 2, 3, 4, 5, 6, 7, 8].map(request) })
+  app.count = () => 1
+  app.instances.push({ name: 'app2', gate: { hasCaught: true, counts: {} }, database: { showsIds: true } })
+  const acted = []
+  const act = async ({ family, nodes, parameters }) =>
+    acted.push(family && `${family} ${parameters.point ?? nodes}`) > 0
+  const steps = new StepRunner(app, { holdMs: 0 }, {}, async () => ({}))
+  await steps.run(['kill-before-output'], { act, nowNs: () => 0, over: signal })
+  const atPoints = [1, 2, 3, 6, 7, 8].flatMap((point) => [`hold-request ${point}`, 'kill app2'])
+  expect(acted.filter(Boolean)).toEqual(['hold-outputs app', 'kill app', ...atPoints])
+  expect(steps.notChecked).toEqual([expect.stringContaining('left out 4 and 5')])
+  app.instances.pop()
+})
+
+it.each([
+  ['all', ['cut-off', 'backlog', 'kill', 'disconnect', 'heal', 'heal']],
+  ['leader', ['kill', 'heal']],
+])('lets inputs wait in the queue only if all brokers die (%s)', async (victims, expected) => {
+  skipWaits()
+  const { app, signal } = fed()
+  app.instances.push({ connections: 1, gate: { counts: {} }, kill() {} })
+  const acted = []
+  const act = async (action) => acted.push(action.family ?? action.do) > 0
+  await new StepRunner(app, { victims }, {}, async () => ({})).run(['kill-brokers'], {
+    act,
+    nowNs: () => 0,
+    over: signal,
+  })
+  expect(acted).toEqual(expected)
+})
+
 it('charges a step only with the duplicates that an input does not have without faults', async () => {
   skipWaits()
   const service = fed({ handles: () => true })

@@ -1,18 +1,34 @@
 /** Tests the toy service through the two entries that drive an application. Each returns the record. */
 import { once } from 'node:events'
-import { appendFile, readFileSync, writeFileSync } from 'node:fs'
+import { appendFile, appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { cluster, run } from '../../../harness/index.ts'
 import { toyBroker, toyCluster, toyService } from './system.ts'
 
-/** Starts a database that appends each request to a file. */
+/**
+ * Starts a database that appends its rows to a file. A bare id is stored at once, and `put ID` at the next `commit`.
+ * `has ID` asks for a row, and `mark ID` notes an id and says whether it was known.
+ */
 export async function toyDatabase(out) {
   const rows = join(out, 'rows')
   writeFileSync(rows, '')
-  const server = createServer((socket) =>
-    socket.on('error', () => {}).on('data', (row) => appendFile(rows, row, () => socket.end())),
-  )
+  const marked = new Set()
+  const server = createServer({ noDelay: true }, (socket) => {
+    const pending = []
+    const verbs = {
+      put: (id) => pending.push(`${id}\n`) && 'ok',
+      commit: () => appendFileSync(rows, pending.splice(0).join('')) ?? 'ok',
+      has: (id) => (readFileSync(rows, 'utf8').includes(id) ? 'yes' : 'no'),
+      mark: (id) => (marked.has(id) ? 'known' : marked.add(id) && 'new'),
+    }
+    socket.on('error', () => {})
+    socket.on('data', (line) => {
+      const [verb, id] = String(line).trim().split(' ')
+      if (verb in verbs) socket.write(verbs[verb](id))
+      else appendFile(rows, line, () => socket.end())
+    })
+  })
   await once(server.listen(0, '127.0.0.1').unref(), 'listening')
   return { rows, relay: `{relay-port:127.0.0.1:${server.address().port}}` }
 }
@@ -26,7 +42,7 @@ export async function underApp(style, { steps, out, duplicates = 'allowed', data
     ...(database ? { results: `cat '${database.rows}'` } : { to: 'invoices' }),
     nemesis: `service-steps:${steps}`,
     rate: 40,
-    settings: { quiet: '1s', duplicates },
+    settings: { quiet: '1s', outage: '2s', duplicates },
     out,
     ...options,
   })

@@ -1,7 +1,9 @@
 // A service for the toy broker: `node service.mjs HOST:PORT STYLE`. A frame is a letter and a nine-digit id.
+import { once } from 'node:events'
 import { appendFile } from 'node:fs'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
 
 const COMMIT_EVERY_MS = 4_000
 const [address, style, file, databasePort, cachePort] = process.argv.slice(2)
@@ -14,6 +16,33 @@ const insert = (id) =>
   })
     .on('error', () => {})
     .resume()
+
+/** Sends the lines one by one on a new connection, and returns the last answer. A last function is called at each answer. See `toyDatabase`. */
+async function ask(...lines) {
+  const onAnswer = typeof lines.at(-1) === 'function' ? lines.pop() : undefined
+  const socket = connect({ host: '127.0.0.1', port: Number(databasePort), noDelay: true })
+  let answer
+  for (const line of lines) {
+    socket.write(`${line}\n`)
+    answer = await once(socket, 'data')
+    onAnswer?.()
+  }
+  socket.on('error', () => {}).end()
+  return String(answer).trim()
+}
+
+const store = (id) => ask(`put ${id}`, 'commit')
+const retried = (work, tries) => work().catch(() => tries > 1 && sleep(50).then(() => retried(work, tries - 1)))
+
+/** The input is acknowledged once one of these resolves, and the instance exits if it rejects. */
+const WITH_DATABASE = {
+  transaction: async (id) => (await ask(`has ${id}`)) === 'yes' || store(id),
+  'looks-up-first': async (id) => void ((await ask(`has ${id}`)) === 'yes' || store(id)),
+  'commits-late': (id) => new Promise((done) => ask(`put ${id}`, 'commit', done)),
+  'marks-first': async (id) => (await ask(`mark ${id}`)) === 'known' || store(id),
+  'gives-up': (id) => retried(() => store(id), 3),
+  requeues: store,
+}
 
 function serve(isFirst) {
   const open = () => connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
@@ -33,6 +62,11 @@ function serve(isFirst) {
     if (style === 'filter' && id % 5 === 0) return send('A', id)
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
+    if (style in WITH_DATABASE)
+      return WITH_DATABASE[style](id).then(
+        () => send('A', id),
+        () => (style === 'requeues' ? send('N', id) : process.exit(1)),
+      )
     if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
     if (style === 'ignores-errors') return insert(id).on('close', () => send('A', id))
     if (style === 'early-ack') send('A', id)

@@ -25,7 +25,7 @@ const reader = {
   },
   deliveredIn: (bytes) => (String(bytes).match(/[IR]\d{9}/g) ?? []).map(messageOf),
 }
-const DELIVERY_LIMIT = 20
+const DELIVERY_LIMIT = 5
 const partitionOf = (id) => Number(String(id)) % 2
 
 async function connect() {

@@ -1,0 +1,198 @@
+/** The faults of each step. A function returns the reason if one of them did not take effect. */
+import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { ServiceSupport } from '../contracts/service-support.ts'
+import { sleep, until } from '../contracts/until.ts'
+import { parseDurationMs } from '../core/duration.ts'
+import type { HeldRequests } from '../core/faults/requests.ts'
+import { listed } from '../core/listed.ts'
+import { placeText, type TriedPoint } from '../core/results/service.ts'
+import { APP, type StepName, USUAL_OUTAGE } from '../core/service.ts'
+import type { App } from './app.ts'
+import type { StepStage } from './step-stage.ts'
+import type { BegunStep } from './steps.ts'
+
+const SHORT_HOLD_MS = 1_000
+const TIMER_MARGIN = 1.3
+/** One request is held for at least this long, so that later inputs can finish, and for two of the service's commits. */
+const POINT_HOLD = { leastMs: 1_500, commits: 2 * TIMER_MARGIN }
+/** Of more points than twice this number, only so many first and last ones are tried. */
+const POINTS_AT_EACH_END = 3
+/** A killed leader stays dead until another broker leads, but for no longer than this. */
+const FAILOVER = { everyMs: 500, withinMs: 20_000 }
+
+const NOT_RELAYED =
+  "the service does not write its results through ordeal's relay (give the database's address as {relay:HOST:PORT})"
+const PARTLY_RELAYED =
+  'no relayed request had the id of an input, and the service has other connections ' +
+  '(give each database as {relay:HOST:PORT}, and a replica set of MongoDB with directConnection=true)'
+const OUTLIVED = "the service's connections outlived its command, so the program itself was not hit"
+
+export type StepTrial = {
+  readonly app: App
+  readonly support: ServiceSupport
+  readonly cluster: Pick<AsyncCluster, 'leader'>
+  readonly stage: StepStage
+  readonly step: BegunStep
+  /** The longest time between two commits before the first step, or 0 if none was seen. */
+  readonly commitGapMs: number
+  readonly notChecked: string[]
+  /** Heals the faults so far, and returns whether the service works again. */
+  recover(): Promise<boolean>
+  announce(detail: string): void
+}
+
+type Why = Promise<string | undefined>
+
+export const STEP_FAULTS: { readonly [name in StepName]: (trial: StepTrial) => Why } = {
+  disconnect: (trial) => throughRelay(trial, disconnect),
+  'kill-before-output': (trial) => throughRelay(trial, killBeforeOutputs),
+  'kill-before-commit': async (trial) => (await hold(trial, 'commits', SHORT_HOLD_MS)) ?? end(trial, 'kill'),
+  shutdown: async (trial) =>
+    (await inject(trial, 'backlog')) ? end(trial, 'graceful-stop') : 'the broker did not take the backlog',
+  'refuse-outputs': refuseOutputs,
+  'kill-brokers': killBrokers,
+}
+
+async function throughRelay(trial: StepTrial, injectFaults: (trial: StepTrial) => Why): Why {
+  const { app } = trial
+  if (!app.areResultsRelayed && hasOwnConnections(app)) return NOT_RELAYED
+  // The step is carried out all the same, since a loss that it finds is real.
+  const isSuspect = relaysNoId(app) && hasOwnConnections(app)
+  const why = await injectFaults(trial)
+  return isSuspect ? PARTLY_RELAYED : why
+}
+
+/** A reset of everything could also stop the acknowledgement of a service that ignores its failed write. So the writes fail first. */
+async function disconnect(trial: StepTrial): Why {
+  const { app, support } = trial
+  const why = await hold(trial, 'outputs', SHORT_HOLD_MS)
+  if (why !== undefined) return why
+  if (support.acksNeedConnection && app.instances.some(({ gate }) => gate.heldWriters.length > 0)) {
+    await inject(trial, 'fail-outputs')
+    if (!(await trial.recover())) return undefined
+    await inject(trial, 'hold-outputs')
+  }
+  return (await inject(trial, 'disconnect')) ? undefined : 'the service had no connection'
+}
+
+/** The hold of all outputs comes first. It needs no ids, and no retry on another connection gets past it. */
+async function killBeforeOutputs(trial: StepTrial): Why {
+  const { app, step } = trial
+  const points = app.points.map((point, i, { length }): TriedPoint => {
+    const isLeftOut = i >= POINTS_AT_EACH_END && i < length - POINTS_AT_EACH_END
+    return { ...point, outcome: isLeftOut ? 'left-out' : 'not-tried', lost: [] }
+  })
+  if (points.length > 0) step.points = points
+  trial.notChecked.push(...gapsOf(app, points))
+  const why = (await hold(trial, 'outputs', longHoldMs(trial))) ?? (await end(trial, 'kill'))
+  if (why !== undefined) return why
+  for (const [i, point] of points.entries()) {
+    if (point.outcome === 'left-out') continue
+    if (!(await trial.recover())) return undefined
+    trial.announce(`point ${i + 1} of ${points.length}`)
+    points[i] = { ...point, outcome: 'not-reached' }
+    const missed = await killAt(trial, i + 1)
+    if (missed !== undefined) return missed
+    points[i] = { ...point, outcome: 'reached', lost: app.feeds.flatMap(({ ledger }) => ledger.open) }
+  }
+  return undefined
+}
+
+async function killAt(trial: StepTrial, point: number): Why {
+  const { app, stage, commitGapMs } = trial
+  await inject(trial, 'hold-request', APP, { point })
+  const holder = app.instances.find(({ gate }) => gate.hasCaught)
+  if (holder === undefined) return `no new input caused the request of point ${point}`
+  const gapMs = Math.max(commitGapMs, app.commitEveryMs) || Infinity
+  const holdMs = Math.min(longHoldMs(trial), Math.max(POINT_HOLD.leastMs, POINT_HOLD.commits * gapMs))
+  await sleep(app.scenario.stallMs ?? holdMs, stage.over)
+  return end(trial, 'kill', holder.name)
+}
+
+function gapsOf({ trails }: App, points: readonly TriedPoint[]): readonly string[] {
+  const isSeen = (place: string) => points.some((point) => point.place === place && point.request !== undefined)
+  const blind = [...trails.requestsTo.keys()].filter((place) => !isSeen(place)).map(placeText)
+  const leftOut = points.flatMap(({ outcome }, i) => (outcome === 'left-out' ? String(i + 1) : []))
+  return [
+    blind.length > 0 &&
+      `Ordeal saw no ids in the requests to ${listed(blind)}, as with TLS or compression, so it did not kill the service between two of them.`,
+    leftOut.length > 0 &&
+      `An input has ${points.length} points, and ordeal left out ${listed(leftOut)}. A plan can try one, with hold-request and kill.`,
+  ].filter((sentence) => sentence !== false)
+}
+
+async function refuseOutputs(trial: StepTrial): Why {
+  const { app, stage, step, notChecked } = trial
+  const before = app.count('separateOutputs')
+  const wait = { withinMs: before === 0 ? 0 : Math.max(app.quietMs, longHoldMs(trial)), signal: stage.over }
+  if (!(await until(wait, () => app.count('separateOutputs') > before))) {
+    step.outcome = 'not-checked'
+    notChecked.push(
+      'No relayed connection carries outputs without inputs, so ordeal could not let the outputs fail for a while. ' +
+        'A service that gives up after some tries may have gone unnoticed.',
+    )
+    return undefined
+  }
+  if (app.count('outputs') > app.count('separateOutputs'))
+    notChecked.push('Some outputs share a connection with the inputs, so ordeal did not let those fail for a while.')
+  if (!(await inject(trial, 'refuse-outputs'))) return 'no outputs came that could fail'
+  await sleep(parseDurationMs(app.scenario.settings['outage'] ?? USUAL_OUTAGE) ?? 0, stage.over)
+  return undefined
+}
+
+async function killBrokers(trial: StepTrial): Why {
+  const { app, support, cluster, stage } = trial
+  const { victims } = support
+  const leader = await cluster.leader?.()
+  // A quick service leaves its queue empty, and the death of all brokers would then take nothing from it.
+  const letsInputsWait = victims === 'all' && app.instances.length > 0
+  if (letsInputsWait) {
+    await app.traffic?.awaitStored?.()
+    await inject(trial, 'cut-off')
+    if (!(await inject(trial, 'backlog'))) return 'the broker did not take the backlog'
+  }
+  if (!(await inject(trial, 'kill', victims))) return 'no measurement confirmed the kill'
+  if (letsInputsWait) {
+    // The relay must drop the deliveries that it has kept back, or the service would still handle them.
+    if (app.instances.some(({ connections }) => connections > 0)) await inject(trial, 'disconnect')
+    await stage.act({ do: 'heal', what: 'cut-off' })
+  }
+  await sleep(FAILOVER.everyMs, stage.over)
+  if (victims === 'leader' && app.scenario.nodes >= 3)
+    await until({ ...FAILOVER, signal: stage.over }, async () => ((await cluster.leader?.()) ?? leader) !== leader)
+  return undefined
+}
+
+async function hold(trial: StepTrial, kind: HeldRequests, usualMs: number): Why {
+  const { app, stage, step } = trial
+  if (!(await inject(trial, `hold-${kind}`))) return `no ${kind} came that could be held`
+  await sleep(app.scenario.stallMs ?? usualMs, stage.over)
+  if (app.count(kind) === 0) step.outcome = 'nothing-to-hold'
+  return undefined
+}
+
+function longHoldMs({ app, support }: StepTrial): number {
+  return Math.max(support.holdMs, TIMER_MARGIN * app.commitEveryMs)
+}
+
+async function end(trial: StepTrial, family: 'kill' | 'graceful-stop', nodes?: string): Why {
+  return (await inject(trial, family, nodes)) ? undefined : OUTLIVED
+}
+
+function inject({ stage }: StepTrial, family: string, nodes: string = APP, parameters = {}): Promise<boolean> {
+  return stage.act({ do: 'fault', family, nodes, parameters })
+}
+
+/** A service that writes to files sends no outputs. One that has connections besides those to ordeal probably does. */
+function hasOwnConnections(app: App): boolean {
+  return app.instances.some(({ server, connections }) => (server.connections() ?? Infinity) > connections)
+}
+
+/** The relay may lead to a cache, and not to the results. A test with `cluster()` does not say whether those are in a database. */
+function relaysNoId(app: App): boolean {
+  const isDatabase =
+    app.scenario.results !== undefined ||
+    app.instances.every(({ gate, database }) => gate.counts.outputs === database.outputs)
+  const mayHaveIds = app.instances.some(({ database }) => database.showsIds || database.isEncrypted)
+  return isDatabase && app.count('toDatabases') > 0 && !mayHaveIds
+}

@@ -1,0 +1,51 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, it } from 'vitest'
+import { toyDatabase, underApp, underCluster } from '../../support/toy-broker/entries.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+async function tested(entry, style, steps) {
+  const out = mkdtempSync(join(folder, 'out-'))
+  return entry(style, { steps, out, database: await toyDatabase(out) })
+}
+
+describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
+  it.for([
+    ['looks-up-first', 'early-commit', 2],
+    ['commits-late', 'early-commit', 2],
+    ['marks-first', 'skips-unfinished', 2],
+  ])('that %s has the mistake %s, which point %i shows', async ([style, mistake, point], { expect }) => {
+    const { verdict, app } = await tested(underApp, style, 'kill-before-output')
+    const [{ causes, points }] = app.steps
+    expect({ verdict, mistake: causes?.[0].mistake }).toEqual({ verdict: 'invalid', mistake })
+    expect(points[point - 1].lost).not.toEqual([])
+  })
+
+  it.for([
+    ['gives-up', 'ignored-error'],
+    ['requeues', 'rejects'],
+  ])('that %s while its outputs keep failing has the mistake %s', async ([style, mistake], { expect }) => {
+    const { app } = await tested(underApp, style, 'refuse-outputs')
+    expect(app.steps[0].causes).toMatchObject([{ mistake }])
+  })
+
+  it('is valid if it uses a transaction, and exits only once for each instance while its outputs fail', async ({
+    expect,
+  }) => {
+    const { verdict, app } = await tested(underApp, 'transaction', 'kill-before-output+refuse-outputs')
+    expect({ verdict, exits: app.exits }).toEqual({ verdict: 'valid', exits: 2 })
+    expect(app.steps[0].points.map(({ text, outcome }) => `${text.replace(/ \d+/, '')} ${outcome}`)).toEqual([
+      'has reached',
+      'put reached',
+      'commit reached',
+    ])
+  })
+
+  it("loses messages under during('service-steps') too, if it marks them first", async ({ expect }) => {
+    const { results } = await tested(underCluster, 'marks-first', 'kill-before-output')
+    expect(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain('lost-message')
+  })
+})
