@@ -83,7 +83,7 @@ export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text
 }
 
 /** Returns a text such as 'request 2 of 3 to localhost:5432'. */
-function pointName({ place, request }: ServicePoint): string {
+export function pointName({ place, request }: ServicePoint): string {
   if (request?.follows) return `the next request to ${placeText(place)}`
   const which =
     request === undefined

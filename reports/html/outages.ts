@@ -22,6 +22,7 @@ import { faultLabels } from './fault-labels.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
 import { outageChart, outageChartOf, rateAxis } from './outage-chart.ts'
+import { LINEAR, onScale, type TimeScale } from './squeezed-time.ts'
 import { boxEntry, legend, lineEntry, svgText } from './svg.ts'
 import { type Column, table } from './table.ts'
 
@@ -60,17 +61,23 @@ export function outageFigure(record: RunRecord, history: History, colour: BandCo
 }
 
 /** Puts a plot of the whole run between the names of the faults and a time axis. The figure fits any width. */
-export function stretchedFigure(record: RunRecord, colour: BandColour, plot: Content, key: Content): Content {
-  const { durationNs } = record
+export function stretchedFigure(
+  record: RunRecord,
+  colour: BandColour,
+  plot: Content,
+  key: Content,
+  scale: TimeScale = LINEAR,
+): Content {
+  const durationNs = scale.shown(record.durationNs)
   const { at, decimals } = ticks(0, (0.95 * durationNs) / 1e9, 6)
   const axis = at.map((time) =>
     svgText(
       'faint',
       { anchor: time === 0 ? 'start' : 'middle', x: `${px((1e11 * time) / durationNs)}%`, y: 13 },
-      seconds(time * 1e9, decimals),
+      seconds(scale.real(time * 1e9), decimals),
     ),
   )
-  const names = faultLabels(faultViews(record).map(fromItsBeginning), durationNs, colour)
+  const names = faultLabels(onScale(faultViews(record).map(fromItsBeginning), scale), durationNs, colour)
   const drawn = html`<svg class="plot">${plot}</svg><svg class="times" aria-hidden="true">${axis}</svg>`
   return html`<figure class="served">${names}${drawn}${key}</figure>`
 }

@@ -23,6 +23,7 @@ import { diskSection } from './disks.ts'
 import { htmlDocument } from './document.ts'
 import { faultTable } from './faults.ts'
 import { findings } from './findings.ts'
+import { INPUT_STORY_STYLE } from './input-story-style.ts'
 import { INSIDE_STYLE } from './inside/inside-style.ts'
 import { hasInside, insideSections } from './inside/section.ts'
 import { BAND_COLOURS, type BandColour } from './lanes.ts'
@@ -113,6 +114,7 @@ function stylesOf(record: RunRecord, sources: readonly PlanSource[]): readonly M
     STYLE,
     CHART_STYLE,
     LIFE_STYLE,
+    ...(record.app === undefined ? [] : [INPUT_STORY_STYLE]),
     ...(record.results.some(({ checker }) => checker === 'isolation') ? [TRANSACTION_STYLE] : []),
     ...(hasInside(record) ? [RAFT_STYLE, INSIDE_STYLE] : []),
     ...(record.steps === undefined ? [] : [PLAN_STYLE]),

@@ -13,10 +13,12 @@ import { clipped, visibleLine } from '../visible.ts'
 import { px } from './axis.ts'
 import { card, note, scrollable, tag } from './blocks.ts'
 import { countChart } from './count-chart.ts'
+import { inputStories } from './input-story.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
 import { stretchedFigure } from './outages.ts'
-import { boxEntry, legend, svgText } from './svg.ts'
+import { onScale, squeezedTime } from './squeezed-time.ts'
+import { boxEntry, legend, rect, svgText } from './svg.ts'
 import { type Column, table } from './table.ts'
 
 export function serviceFigure(
@@ -28,33 +30,37 @@ export function serviceFigure(
   const backlog = backlogOf(history, 1)
   const { accepted: most = 0, waiting = 0 } = backlog.at(-1) ?? {}
   if (most === 0) return undefined
-  const { durationNs } = record
+  const bounds = faults.flatMap(({ startNs = 0, endNs = 0 }) => [startNs, endNs])
+  const scale = squeezedTime([...bounds, ...fixedSteps(record).map(({ beganNs = 0 }) => beganNs)], record.durationNs)
+  const { shown, squeezed } = scale
+  const durationNs = shown(record.durationNs)
+  const percent = (placeNs: number) => `${px((100 * placeNs) / durationNs)}%`
   const lost = new Set<unknown>(record.app?.steps.flatMap((step) => step.lost))
-  const marksNs = backlog.flatMap(({ input, timeNs }) => (lost.has(input) ? timeNs : []))
+  const marksNs = backlog.flatMap(({ input, timeNs }) => (lost.has(input) ? shown(timeNs) : []))
   const curves = {
-    backlog: backlog.map((step) => [step.timeNs, step.accepted] as const),
-    ok: backlog.map((step) => [step.timeNs, step.accepted - step.waiting] as const),
+    backlog: backlog.map((step) => [shown(step.timeNs), step.accepted] as const),
+    ok: backlog.map((step) => [shown(step.timeNs), step.accepted - step.waiting] as const),
   }
   const label = `Inputs and results over time: ${count(most - waiting)} of ${count(most)} inputs had a result.`
   const plot = [
-    countChart({ label, durationNs, most, curves, marksNs }, faults, colour),
+    squeezed.map(({ start, end }) =>
+      rect('gap', { x: percent(start), y: 0, width: percent(end - start), height: '88%' }),
+    ),
+    countChart({ label, durationNs, most, curves, marksNs }, onScale(faults, scale), colour),
     fixedSteps(record).map(
       ({ beganNs, lost, mistake }, i) =>
         beganNs !== undefined &&
-        svgText(
-          mistake || lost.length > 0 ? 'damaging' : 'faint',
-          { x: `${px((100 * beganNs) / durationNs)}%`, y: 14 },
-          i + 1,
-        ),
+        svgText(mistake || lost.length > 0 ? 'damaging' : 'faint', { x: percent(shown(beganNs)), y: 14 }, i + 1),
     ),
   ]
   const key = legend([
     html`<span>Inputs so far:</span>`,
     [boxEntry('ok', 'a result was read'), boxEntry('backlog', 'none was read yet')],
     lost.size > 0 && boxEntry('found', 'accepted here, and lost'),
+    squeezed.length > 0 && boxEntry('gap', 'a long time, drawn shorter'),
     fixedSteps(record).length > 0 && html`<span>Numbers are steps.</span>`,
   ])
-  return stretchedFigure(record, colour, plot, key)
+  return stretchedFigure(record, colour, plot, key, scale)
 }
 
 export function serviceLogs(log: RunLog | undefined): Content {
@@ -86,6 +92,7 @@ export function serviceSteps(record: RunRecord, anomaly: string | undefined): Co
   ]
   const shown = steps.some(({ mistake, lost }) => mistake || lost.length > 0) ? columns : columns.slice(0, -1)
   return [
+    inputStories(record),
     steps.length > 0 && [
       scrollable('Table of the steps', table(shown, steps), 'flowing'),
       note('The option below a step runs it alone.'),

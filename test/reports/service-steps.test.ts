@@ -165,6 +165,52 @@ describe('the report on a service', () => {
     expect(text).not.toMatch(unsaid)
   })
 
+  const POINTS = [
+    {
+      place: 'db:5432',
+      request: { number: 1, of: 2, follows: false },
+      text: 'select <1>',
+      outcome: 'reached',
+      lost: [],
+    },
+    { place: 'db:5432', request: { number: 2, of: 2, follows: false }, text: 'insert', outcome: 'reached', lost: [] },
+  ]
+  const storiesOf = (record) =>
+    [...htmlReport(record, history).matchAll(/<figure class="input-story">(.*?)<\/figure>/gs)].map(([, figure]) =>
+      [...figure.matchAll(/<li.*?>(.*?)<\/li>/gs)].map(([, row]) => row.replace(/<.*?>/g, '')),
+    )
+
+  it('marks the points that were tried on a green page', () => {
+    expect(storiesOf(recordWith([step('kill-before-output', { points: POINTS })]))).toEqual([
+      ['delivered', 'Point 1: select &lt;1&gt; none lost', 'Point 2: insert none lost'],
+    ])
+  })
+
+  it('tells the story of a lost input, and names its point', () => {
+    const trail = [
+      { what: 'delivered' },
+      { what: 'passed', place: 'db:5432', text: 'select' },
+      { what: 'held', place: 'db:5432', text: 'insert' },
+      { what: 'acknowledged' },
+      { what: 'killed' },
+    ].map((event) => ({ ...event, instance: 'app1' }))
+    const causes = [{ mistake: 'early-commit', inputs: [1], trail }]
+    const points = [POINTS[0], { ...POINTS[1], lost: [1] }]
+    const record = recordWith(
+      [step('kill-before-output', { lost: [1], mistake: 'early-commit', causes, points })],
+      LOSS,
+    )
+    expect(storiesOf(record)[0]).toEqual(['delivered', 'select passed', 'insert held', 'acknowledged', 'killed'])
+    expect(textOf(record)).toMatch(/while it held back request 2 of 2 to db:5432 \(insert\).*point 2, .*: 1 lost/)
+  })
+
+  it('gives a long wait no more room in the chart than 20 s', () => {
+    const steps = [step('disconnect', { beganNs: 1 }), step('shutdown', { beganNs: 300e9 })]
+    const page = htmlReport({ ...recordWith(steps), faults: [], durationNs: 320e9 }, history)
+    expect(page).toContain('x="50%" y="14">2</text>')
+    expect(page).toContain('a long time, drawn shorter')
+  })
+
   it('shows the end of a long log without timestamps', ({ onTestFinished }) => {
     const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
