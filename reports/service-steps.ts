@@ -209,7 +209,7 @@ function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {
   if (outcome === 'not-reached' || outcome === 'not-checked') return `Ordeal began the step ${name}`
   const harmful = points.filter((point) => point.lost.length > 0)
   if (lost.length > 0 && lost.every((id) => harmful.some((point) => point.lost.includes(id))))
-    return `Ordeal killed the service while it held back ${harmful.map(pointTitle).join(', and again at ')}`
+    return `Ordeal killed the service at ${harmful.map(pointTitle).join(' and at ')}, which it had held back`
   const [did, held] = OCCASIONS[name as StepName]
   return `Ordeal ${did}${held && outcome === 'reached' ? ` while its ${held} were held back` : ''}`
 }

@@ -17,10 +17,12 @@ function usualRequests({ positions }: Trails, handled: number): readonly Positio
 /** Returns the points at which the service can be crashed. `handled` is the number of inputs that have had a result. */
 export function pointsOf(trails: Trails, handled: number): readonly ServicePoint[] {
   const usual = usualRequests(trails, handled)
-  const named = usual.flatMap(({ place, number, follows, text }): ServicePoint | [] => {
+  const named = usual.flatMap(({ input, place, number, follows, text }): ServicePoint | [] => {
     const of = usual.filter((each) => each.place === place && !each.follows).length
     // Of the requests without an id, only the one after the last can be the commit that makes the result durable.
-    return follows && number !== of ? [] : { place, request: { number, of, follows }, ...(text && { text }) }
+    return follows && number !== of
+      ? []
+      : { place, request: { number, of, follows }, ...(text && { text: text.replaceAll(String(input), '{id}') }) }
   })
   const busy = [...trails.requestsTo].flatMap(([place, requests]) => (2 * requests >= handled ? place : []))
   const blind = busy.filter((place) => !named.some((point) => point.place === place))

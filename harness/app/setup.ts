@@ -31,9 +31,10 @@ export function setupDoubts(service: ServiceTest): readonly Doubt[] {
 }
 
 /** Returns why the missing results prove no loss, if a setting that was not applied could have kept their inputs. */
-export function whyUnproven(service: ServiceTest): string | undefined {
+export function whyUnproven(service: ServiceTest, missing: readonly number[]): string | undefined {
   const keeping = ignoredIn(service, 'keeps')
-  if (keeping === undefined || !service.broker.habits().includes('rejects')) return undefined
+  const events = missing.flatMap((id) => service.app.trails.of(id))
+  if (keeping === undefined || !events.some(({ what }) => what === 'rejected' || what === 'requeued')) return undefined
   return `the service has rejected inputs, and ordeal did not apply ${keeping}, which could have kept them`
 }
 

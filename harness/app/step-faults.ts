@@ -17,6 +17,7 @@ const TIMER_MARGIN = 1.3
 const POINT_HOLD = { leastMs: 1_500, commits: 2 * TIMER_MARGIN }
 /** Of more points than twice this number, only so many first and last ones are tried. */
 const POINTS_AT_EACH_END = 3
+const WAITING = { inputs: 3, withinMs: 3_000 }
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER = { everyMs: 500, withinMs: 20_000 }
 
@@ -145,12 +146,8 @@ async function killBrokers(trial: StepTrial): Why {
   const { victims } = support
   const leader = await cluster.leader?.()
   // A quick service leaves its queue empty, and the death of all brokers would then take nothing from it.
-  const letsInputsWait = victims === 'all' && app.instances.length > 0
-  if (letsInputsWait) {
-    await app.traffic?.awaitStored?.()
-    await inject(trial, 'cut-off')
-    if (!(await inject(trial, 'backlog'))) return 'the broker did not take the backlog'
-  }
+  const letsInputsWait = victims === 'all' && app.count('consume') > 0
+  if (letsInputsWait) await letInputsWait(trial)
   if (!(await inject(trial, 'kill', victims))) return 'no measurement confirmed the kill'
   if (letsInputsWait) {
     // The relay must drop the deliveries that it has kept back, or the service would still handle them.
@@ -161,6 +158,20 @@ async function killBrokers(trial: StepTrial): Why {
   if (victims === 'leader' && app.scenario.nodes >= 3)
     await until({ ...FAILOVER, signal: stage.over }, async () => ((await cluster.leader?.()) ?? leader) !== leader)
   return undefined
+}
+
+async function letInputsWait(trial: StepTrial): Promise<void> {
+  const { app, stage, notChecked } = trial
+  await app.traffic?.awaitStored?.()
+  await inject(trial, 'cut-off')
+  const cutMs = performance.now()
+  const waiting = () => app.feeds.flatMap(({ ledger }) => [...ledger.missing]).filter(({ sentMs }) => sentMs > cutMs)
+  await until({ withinMs: WAITING.withinMs, signal: stage.over }, () => waiting().length >= WAITING.inputs)
+  // A test with `cluster()` may send its inputs through the application itself.
+  if (waiting().length === 0)
+    notChecked.push(
+      'No new input waited in the queue when the brokers died, so a queue that is not durable may have gone unnoticed.',
+    )
 }
 
 async function hold(trial: StepTrial, kind: HeldRequests, usualMs: number): Why {

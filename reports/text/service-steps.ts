@@ -25,8 +25,11 @@ export function serviceStepLines(record: RunRecord, anomaly: string | undefined,
     const points = (step.points ?? []).map(
       (point, at) => `point ${at + 1}, ${pointTitle(point)}: ${pointOutcome(point, record).text}`,
     )
-    const details = [...points, ...furtherAdvice(step, record, anomaly)]
-    return [rows[i] ?? '', ...details.flatMap((text) => wrapped(text, width - 2)).map((part) => `  ${part}`)]
+    const details = [
+      ...points.flatMap((text) => wrapped(text, width - 4).map((part, line) => (line === 0 ? part : `  ${part}`))),
+      ...furtherAdvice(step, record, anomaly).flatMap((text) => wrapped(text, width - 2)),
+    ]
+    return [rows[i] ?? '', ...details.map((part) => `  ${part}`)]
   })
   return [...lines, ...(worst && steps.length > 1 ? [`Run one alone with ${aloneOption(worst)}`] : [])].map(visibleLine)
 }

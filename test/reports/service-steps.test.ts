@@ -201,7 +201,7 @@ describe('the report on a service', () => {
       LOSS,
     )
     expect(storiesOf(record)[0]).toEqual(['delivered', 'select passed', 'insert held', 'acknowledged', 'killed'])
-    expect(textOf(record)).toMatch(/while it held back request 2 of 2 to db:5432 \(insert\).*point 2, .*: 1 lost/)
+    expect(textOf(record)).toMatch(/killed the service at request 2 of 2 to db:5432 \(insert\).*point 2, .*: 1 lost/)
   })
 
   it('gives a long wait no more room in the chart than 20 s', () => {

@@ -5,6 +5,8 @@ import { frameSplitter } from '../../../harness/contracts/split-frames.ts'
 export const FRAME = { method: 1, header: 2, body: 3, heartbeat: 8 }
 /** These are the class and the method of basic.deliver and basic.get-ok, read as one number. */
 const METHOD = { deliver: 0x3c_003c, getOk: 0x3c_0047 }
+/** A consumer without acknowledgements settles nothing, so only this many of its messages are kept. */
+const UNSETTLED_MAX = 10_000n
 
 type Arriving = { readonly tag: bigint; header?: Buffer; readonly parts: Buffer[]; missing: number }
 
@@ -48,7 +50,9 @@ export class Deliveries {
     this.#arriving.delete(channel)
     // The message id is among the properties, where a search finds it.
     const message = { body: Buffer.concat(arriving.parts), key: arriving.header, headers: {} }
-    this.#unsettled.set(channel, (this.#unsettled.get(channel) ?? new Map()).set(arriving.tag, message))
+    const unsettled = this.#unsettled.get(channel) ?? new Map<bigint, Message>()
+    unsettled.delete(arriving.tag - UNSETTLED_MAX)
+    this.#unsettled.set(channel, unsettled.set(arriving.tag, message))
     return message
   }
 

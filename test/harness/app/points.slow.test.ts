@@ -37,9 +37,9 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
   }) => {
     const { verdict, app } = await tested(underApp, 'transaction', 'kill-before-output+refuse-outputs')
     expect({ verdict, exits: app.exits }).toEqual({ verdict: 'valid', exits: 2 })
-    expect(app.steps[0].points.map(({ text, outcome }) => `${text.replace(/ \d+/, '')} ${outcome}`)).toEqual([
-      'has reached',
-      'put reached',
+    expect(app.steps[0].points.map(({ text, outcome }) => `${text} ${outcome}`)).toEqual([
+      'has {id} reached',
+      'put {id} reached',
       'commit reached',
     ])
   })

@@ -135,13 +135,13 @@ describe('a set-up that cannot show a loss', () => {
   }
 
   it.each([
-    ['keeps', ['rejects'], expect.stringContaining('did not apply a=b, which could have kept them'), []],
-    ['keeps', [], null, []],
-    ['drops', ['rejects'], null, ['unfit-setup']],
-    ['none', ['rejects'], null, []],
-  ])("has a queue's setting that %s, and the habits %j", async (effect, habits, unsettled, codes) => {
+    ['keeps', 'rejected', expect.stringContaining('did not apply a=b, which could have kept them'), []],
+    ['keeps', 'acknowledged', null, []],
+    ['drops', 'rejected', null, ['unfit-setup']],
+    ['none', 'rejected', null, []],
+  ])("has a queue's setting that %s, and lost inputs that were %s", async (effect, what, unsettled, codes) => {
     const service = { ...(await withLosses()), ignoredSettings: [{ text: 'a=b', effect }] }
-    service.broker.habits = () => habits
+    service.app.trails.of = () => [{ what }]
     expect(await endService(service, 0, true)).toMatchObject({ unsettled })
     const { warnings, causes } = concluded(service)
     expect(warnings).toEqual([expect.stringContaining('left out a=b')])
@@ -277,20 +277,21 @@ it('tries the first and the last three of many points, and says which it left ou
 })
 
 it.each([
-  ['all', ['cut-off', 'backlog', 'kill', 'disconnect', 'heal', 'heal']],
+  ['all', ['cut-off', 'kill', 'disconnect', 'heal', 'heal']],
   ['leader', ['kill', 'heal']],
 ])('lets inputs wait in the queue only if all brokers die (%s)', async (victims, expected) => {
   skipWaits()
   const { app, signal } = fed()
-  app.instances.push({ connections: 1, gate: { counts: {} }, kill() {} })
+  app.instances.push({ connections: 1, gate: { counts: { consume: 1 } }, kill() {} })
   const acted = []
   const act = async (action) => acted.push(action.family ?? action.do) > 0
-  await new StepRunner(app, { victims }, {}, async () => ({})).run(['kill-brokers'], {
+  const steps = new StepRunner(app, { victims }, {}, async () => ({}))
+  await steps.run(['kill-brokers'], {
     act,
     nowNs: () => 0,
     over: signal,
   })
-  expect(acted).toEqual(expected)
+  expect({ acted, notChecked: steps.notChecked }).toEqual({ acted: expected, notChecked: [] })
 })
 
 it('charges a step only with the duplicates that an input does not have without faults', async () => {
