@@ -41,8 +41,11 @@ export class Traffic {
     const offsets = new Map<string, number>()
     const newlyCovered = ({ topic, partition, offset }: NonNullable<KafkaRequest['committed']>[number]) => {
       const key = `${topic} ${partition}`
-      const covered = this.#inputs.get(key)?.slice(offsets.get(key), Math.max(0, offset)) ?? []
-      offsets.set(key, Math.max(0, offset))
+      const inputs = this.#inputs.get(key) ?? []
+      // A quick service commits an input before ordeal has learnt its offset. The next commit then covers it.
+      const end = Math.max(0, Math.min(offset, inputs.length))
+      const covered = inputs.slice(offsets.get(key), end)
+      offsets.set(key, end)
       return covered.filter(Boolean)
     }
     return {

@@ -72,7 +72,9 @@ describe('the reader of Kafka requests', () => {
     const reader = traffic.reader(Symbol())
     const covered = (offset) =>
       reader.read(encoded('offsetCommitV9', 'g', 1, 'm', null, commitOf(offset))).settles?.messages
-    expect([3, 3, 4].map(covered)).toEqual([[1, 2], undefined, [3]])
+    expect([3, 3, 5].map(covered)).toEqual([[1, 2], undefined, [3]])
+    traffic.noteInput({ topic: 'orders', topicId: 'id', partitionIndex: 0 }, 4, 4)
+    expect(covered(5)).toEqual([4])
   })
 
   it('finds deliveries only on a connection that fetches, even if an id is split', () => {
