@@ -5,7 +5,7 @@ import {
   placeText,
   type ServiceMistake,
   type ServicePoint,
-  type TriedPoint,
+  type TriedServicePoint,
   type TriedStep,
 } from '../harness/core/results/service.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
@@ -98,7 +98,7 @@ export function pointTitle(point: ServicePoint): string {
   return pointName(point) + (point.text === undefined ? '' : ` (${point.text})`)
 }
 
-export function pointOutcome({ outcome, lost }: TriedPoint, record: RunRecord): ReturnType<typeof stepOutcome> {
+export function pointOutcome({ outcome, lost }: TriedServicePoint, record: RunRecord): ReturnType<typeof stepOutcome> {
   if (lost.length > 0) return { text: `${count(lost.length)} lost`, tone: 'invalid' }
   const isClear = outcome === 'reached' && totalsOf(record).lost?.isExact === true
   return isClear ? { text: 'none lost', tone: 'valid' } : { text: outcome.replace('-', ' '), tone: 'unknown' }

@@ -5,7 +5,7 @@ import { sleep, until } from '../contracts/until.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import { listed } from '../core/listed.ts'
-import { placeText, type TriedPoint } from '../core/results/service.ts'
+import { placeText, type TriedServicePoint } from '../core/results/service.ts'
 import { APP, type StepName, USUAL_OUTAGE } from '../core/service.ts'
 import type { App } from './app.ts'
 import type { StepStage } from './step-stage.ts'
@@ -79,7 +79,7 @@ async function disconnect(trial: StepTrial): Why {
 /** The hold of all outputs comes first. It needs no ids, and no retry on another connection gets past it. */
 async function killBeforeOutputs(trial: StepTrial): Why {
   const { app, step } = trial
-  const points = app.points.map((point, i, { length }): TriedPoint => {
+  const points = app.points.map((point, i, { length }): TriedServicePoint => {
     const isLeftOut = i >= POINTS_AT_EACH_END && i < length - POINTS_AT_EACH_END
     return { ...point, outcome: isLeftOut ? 'left-out' : 'not-tried', lost: [] }
   })
@@ -110,7 +110,7 @@ async function killAt(trial: StepTrial, point: number): Why {
   return end(trial, 'kill', holder.name)
 }
 
-function gapsOf({ trails }: App, points: readonly TriedPoint[]): readonly string[] {
+function gapsOf({ trails }: App, points: readonly TriedServicePoint[]): readonly string[] {
   const isSeen = (place: string) => points.some((point) => point.place === place && point.request !== undefined)
   const blind = [...trails.requestsTo.keys()].filter((place) => !isSeen(place)).map(placeText)
   const leftOut = points.flatMap(({ outcome }, i) => (outcome === 'left-out' ? String(i + 1) : []))

@@ -1,6 +1,6 @@
 /** Draws what happened to one input of a service as a sequence diagram: a lost one, or else a usual one with the points that were tried. */
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { BROKERS, type InputEvent, type LossCause, type TriedPoint } from '../../harness/core/results/service.ts'
+import { BROKERS, type InputEvent, type LossCause, type TriedServicePoint } from '../../harness/core/results/service.ts'
 import { counted } from '../format.ts'
 import { fixedSteps, lossCauses, pointName, pointOutcome, worstStep } from '../service-steps.ts'
 import { visibleLine } from '../visible.ts'
@@ -29,7 +29,7 @@ export function inputStories(record: RunRecord): Content {
   ]
 }
 
-function pointRow(point: TriedPoint, number: number, record: RunRecord): StoryRow {
+function pointRow(point: TriedServicePoint, number: number, record: RunRecord): StoryRow {
   const { text, tone } = pointOutcome(point, record)
   const label = [
     `Point ${number}: `,

@@ -22,7 +22,7 @@ import { faultLabels } from './fault-labels.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html } from './markup.ts'
 import { outageChart, outageChartOf, rateAxis } from './outage-chart.ts'
-import { LINEAR, onScale, type TimeScale } from './squeezed-time.ts'
+import { LINEAR, onScale, type SqueezedTime } from './squeezed-time.ts'
 import { boxEntry, legend, lineEntry, svgText } from './svg.ts'
 import { type Column, table } from './table.ts'
 
@@ -66,7 +66,7 @@ export function stretchedFigure(
   colour: BandColour,
   plot: Content,
   key: Content,
-  scale: TimeScale = LINEAR,
+  scale: SqueezedTime = LINEAR,
 ): Content {
   const durationNs = scale.shown(record.durationNs)
   const { at, decimals } = ticks(0, (0.95 * durationNs) / 1e9, 6)

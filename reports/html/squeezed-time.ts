@@ -5,7 +5,7 @@ import { type Piece, positionIn } from './axis.ts'
 /** No time without a mark gets more room than this. */
 const LONGEST_NS = 20e9
 
-export type TimeScale = {
+export type SqueezedTime = {
   /** Maps a time of the run to its place on the axis, and back. */
   shown(timeNs: number): number
   real(placeNs: number): number
@@ -13,15 +13,15 @@ export type TimeScale = {
   readonly squeezed: readonly Piece[]
 }
 
-export const LINEAR: TimeScale = { shown: (timeNs) => timeNs, real: (placeNs) => placeNs, squeezed: [] }
+export const LINEAR: SqueezedTime = { shown: (timeNs) => timeNs, real: (placeNs) => placeNs, squeezed: [] }
 
-export function onScale(faults: readonly FaultView[], { shown }: TimeScale): readonly FaultView[] {
+export function onScale(faults: readonly FaultView[], { shown }: SqueezedTime): readonly FaultView[] {
   return faults.map((fault) =>
     fault.startNs === undefined ? fault : { ...fault, startNs: shown(fault.startNs), endNs: shown(fault.endNs ?? 0) },
   )
 }
 
-export function squeezedTime(marksNs: readonly number[], durationNs: number): TimeScale {
+export function squeezedTime(marksNs: readonly number[], durationNs: number): SqueezedTime {
   const ends = [...new Set([...marksNs.filter((ns) => ns > 0 && ns < durationNs), durationNs])].sort((a, b) => a - b)
   const pieces: Piece[] = []
   for (const to of ends) {

@@ -59,7 +59,7 @@ export type ServicePoint = {
   readonly text?: string
 }
 
-export type TriedPoint = ServicePoint & {
+export type TriedServicePoint = ServicePoint & {
   readonly outcome: 'reached' | 'not-reached' | 'not-tried' | 'left-out'
   readonly lost: readonly number[]
 }
@@ -114,7 +114,7 @@ export type TriedStep = Damage & {
   /** All causes of the losses, the most frequent first. The records of 0.6.0 have only `mistake`. */
   readonly causes?: readonly LossCause[]
   /** After the hold of all outputs, `kill-before-output` tries these in turn. Their losses are among those of the step. */
-  readonly points?: readonly TriedPoint[]
+  readonly points?: readonly TriedServicePoint[]
 }
 
 export type ServiceRecord = {

@@ -19,7 +19,7 @@ export function bodySize(header: Buffer): number {
   return Number(header.readBigUInt64BE(11))
 }
 
-export class Deliveries {
+export class AmqpDeliveries {
   readonly #framesOf = frameSplitter(frameLength)
   readonly #arriving = new Map<number, Arriving>()
   readonly #unsettled = new Map<number, Map<bigint, Message>>()

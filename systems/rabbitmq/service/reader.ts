@@ -1,7 +1,7 @@
 /** Reads the AMQP 0-9-1 frames that a service sends on one connection. */
 import type { Message, RequestReader, ServiceRequest } from '../../../harness/contracts/service-support.ts'
 import { unlessThrown } from '../../../harness/core/unless-thrown.ts'
-import { bodySize, Deliveries, FRAME, frameLength } from './deliveries.ts'
+import { AmqpDeliveries, bodySize, FRAME, frameLength } from './deliveries.ts'
 import type { Usage } from './usage.ts'
 
 const PROTOCOL = Buffer.from('AMQP\x00\x00\x09\x01')
@@ -30,7 +30,7 @@ const METHODS: { readonly [classAndMethod: string]: string } = {
 export class AmqpReader implements RequestReader {
   readonly #usage: Usage
   readonly #modes = new Map<number, 'confirm' | 'tx' | 'tx with acks'>()
-  readonly #deliveries = new Deliveries()
+  readonly #deliveries = new AmqpDeliveries()
   #isAmqp: boolean | undefined
   #missingBytes = 0
   #publishingChannel: number | undefined
