@@ -33,8 +33,8 @@ export async function endService(service: ServiceTest, afterId: number, works: b
     typeof left === 'string' && !isDecided() && `ordeal could not read what the brokers still have (${left})`,
     !isRead && `the results could not be read to their end (${feed.readProblem ?? 'a transaction may still be open'})`,
     missing.length > 0 && unread.length === missing.length && 'all that --results printed vanished between two reads',
-    whyUnproven(service, missing) ?? false,
-  ].filter((why) => why !== false)
+    whyUnproven(service, missing),
+  ].filter((why) => typeof why === 'string')
   const places = typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service))
   // The other missing results still prove a loss.
   const vanished = {
