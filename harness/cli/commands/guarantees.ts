@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { diagnosisOfForms, type RaftDiagnosis } from '../../../reports/diagnosis/raft-diagnosis.ts'
 import { comparedWith, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, resultOf } from '../../../reports/guarantee-cases.ts'
+import { formProgress } from '../../../reports/text/form-progress.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
 import {
   GUARANTEES_FILE,
@@ -80,9 +81,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
         printColoured(formText(form.attempts, coloursOn(process.stdout)))
       // A simulated scenario needs no progress line, because it ends at once and the result table follows.
       if (prepared.length > 1 && form.attempts.plan.seed === undefined)
-        printMessage(
-          `${forms.length}/${prepared.length}  ${formName(form.attempts.plan)}: ${resultOf(form.attempts).phrase}`,
-        )
+        printMessage(formProgress(form.attempts, forms.length, prepared.length))
     }
   } catch (error) {
     if (forms.length === 0 || terminal.signal.aborted) throw error

@@ -2,7 +2,9 @@
 import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { whyUntested } from '../../../reports/guarantee-limits.ts'
+import { listed } from '../../core/listed.ts'
 import {
+  accepts,
   hasServerFinding,
   isMissExcused,
   type ScriptRecord,
@@ -18,6 +20,9 @@ import { executeAttempt, type RealAttempt } from './container-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { simulateAndKeep } from './simulated-attempt.ts'
 import { type SimulatedForm, type SimulatedOptions, simulatedForms } from './simulated-attempts.ts'
+
+/** One stall may come from a rare race, which the next form need not meet. */
+const OPENING_STALLS_MAX = 2
 
 export type FormResult = {
   readonly attempts: FormAttempts
@@ -194,12 +199,22 @@ function whyNotAfter(
 ): string | undefined {
   if (options.stopOnViolation === true && foundIn([ended]).verdict === 'invalid')
     return `did not run, because testing stopped at the violation in ${formName(ended.plan)}`
-  const hasNoLeader =
-    ended.shown?.record.isHopeless === true &&
-    earlier.every(({ plan, results }) => plan.system !== ended.plan.system || countsOf(results).reached === 0)
-  return hasNoLeader && isFromOutside(next) && next.spec.system === ended.plan.system
-    ? `needs a leader, and ${formName(ended.plan)} found none`
-    : undefined
+  if (!isFromOutside(next) || next.spec.system !== ended.plan.system) return undefined
+  const ofSystem = earlier.filter(({ plan }) => plan.system === ended.plan.system)
+  if (ended.shown?.record.isHopeless === true && ofSystem.every(({ results }) => countsOf(results).reached === 0))
+    return `needs a leader, and ${formName(ended.plan)} found none`
+  // A simulated stall costs next to no time, so those forms all run.
+  if (next.system.runtime === 'sim' || accepts(next.spec, STALLED)) return undefined
+  const stalled = ofSystem.filter(hasStalledInOpening)
+  if (stalled.length < OPENING_STALLS_MAX || foundIn(stalled).verdict !== 'invalid') return undefined
+  const names = listed(stalled.map(({ plan }) => formName(plan)))
+  return `needs the stall fixed first, which ended ${names} before their first step. To run it anyway, add --accept ${STALLED}`
+}
+
+/** All forms from outside begin alike, so the others would stall there too. */
+function hasStalledInOpening({ shown }: FormAttempts): boolean {
+  const { stall, story } = shown?.record ?? {}
+  return stall !== undefined && stall.status !== 'doubted' && story?.moments.length === 0
 }
 
 /** Prints each message once, since every retry of a scenario starts an identical cluster and would repeat its warnings. */

@@ -47,3 +47,28 @@ it('a form that runs alone waits for the other jobs, and they wait for it', asyn
   await Array.fromAsync(runForms([forms[0], alone, forms[1]], { repeat: 2, jobs: 3, attemptInJob }, {}))
   expect(together.map(({ length }) => length)).toEqual([1, 2, 1, 1, 1, 2])
 })
+
+const found = { verdict: 'invalid', stall: { status: 'found' }, violations: ['majority-stalled'] }
+const repeated = { verdict: 'unknown', stall: { status: 'repeated' } }
+const doubted = { verdict: 'unknown', stall: { status: 'doubted' } }
+const accepted = { verdict: 'unknown', stall: { status: 'found' } }
+const afterOpening = { ...repeated, story: { moments: [{ name: 'step-1' }] } }
+
+it.each([
+  ['a stall and its repetition end the command', [found, repeated], undefined, 2],
+  ['a stall after a form has begun does not count', [found, afterOpening, repeated], undefined, 3],
+  ['a stall for which the machine may be to blame does not count', [found, doubted, doubted], undefined, 4],
+  ['stalls that the user accepts end nothing', [accepted, repeated], 'majority-stalled', 4],
+])('of four forms, %s', async (_, results, accept, attempts) => {
+  const forms = prepareAttempts([], { system: 'etcd', by: 'outside', accept }, 1).slice(0, 4)
+  const attemptInJob = vi.fn(async ({ spec }) => {
+    const result = results[attemptInJob.mock.calls.length - 1] ?? results.at(-1)
+    const common = { plan: spec, outcome: 'not reached', timings: {}, facts: [], results: [], story: { moments: [] } }
+    return [{ record: { ...common, ...result }, folder: '.' }]
+  })
+  const reasons = []
+  const onLeftOut = ({ reason }) => reasons.push(reason)
+  await Array.fromAsync(runForms(forms, { repeat: 1, attemptInJob, onLeftOut }, {}))
+  expect(attemptInJob).toHaveBeenCalledTimes(attempts)
+  expect(reasons.filter((reason) => reason.includes('fixed first'))).toHaveLength(4 - attempts)
+})

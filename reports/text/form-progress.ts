@@ -1,0 +1,25 @@
+/** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
+import { findingsOf } from '../diagnosis/raft-diagnosis.ts'
+import type { FormAttempts } from '../form-attempts.ts'
+import { asSentence, wrapped } from '../format.ts'
+import { findingOf, formName, resultOf } from '../guarantee-cases.ts'
+import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
+
+const INDENT = '      '
+const WIDTH = 80
+
+export function formProgress(form: FormAttempts, done: number, all: number): string {
+  const { phrase, verdict } = resultOf(form)
+  const headline = `${done}/${all}  ${formName(form.plan)}: ${phrase}`
+  if (verdict !== 'invalid' || form.shown === undefined) return headline
+  const finding = findingOf(form)
+  // One form is little evidence, and the diagnosis at the end may choose otherwise.
+  const causes = findingsOf([form.shown.record])[0]?.best ?? []
+  const label = causes.length === 1 ? 'Likely cause' : 'Possible cause'
+  const paragraphs = [
+    ...(finding === undefined ? [] : [asSentence(clipped(visibleLine(finding), LONGEST_SENTENCE))]),
+    ...causes.map(({ name, mistake }) => `${label} (${name}): ${mistake}`),
+  ]
+  const lines = paragraphs.flatMap((paragraph) => wrapped(paragraph, WIDTH - INDENT.length))
+  return [headline, ...lines, `report: ${form.shown.folder}/report.html`].join(`\n${INDENT}`)
+}
