@@ -5,6 +5,7 @@ import type { AimSetting } from '../../nemesis/aimed/draw-chain.ts'
 import { sweepPlan } from '../../nemesis/aimed/sweep-plan.ts'
 import { hold } from '../../nemesis/families/hold.ts'
 import { UsageError } from '../core/errors.ts'
+import { showsOutages } from '../core/outages/requests.ts'
 import { AIMED, type Moment, OUTAGES } from '../core/plan/aimed.ts'
 import { LOG_POINTS } from '../core/plan/log-points.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
@@ -35,7 +36,7 @@ export function withAimedDrawn(
   })
 }
 
-function checkSweep({ scenario, system, refusals }: ResolvedScenario, plans: readonly FaultPlan[]): void {
+function checkSweep({ scenario, system, workload, refusals }: ResolvedScenario, plans: readonly FaultPlan[]): void {
   const refuse = (why: string, hint: string) => new UsageError('NO_LOG_POINTS', `${LOG_POINTS} ${why}`, { hint })
   const [why] = whyNotInjected(hold, system, { ...scenario, refusals })
   if (why !== undefined)
@@ -44,6 +45,11 @@ function checkSweep({ scenario, system, refusals }: ResolvedScenario, plans: rea
     throw refuse('runs alone, because other faults would hide what a hold does', 'Give them a run of their own.')
   if (scenario.app !== undefined)
     throw refuse("needs ordeal's own clients, whose writes show when the cluster has recovered", 'Leave out --app.')
+  if (!showsOutages(Object.keys(workload.schema)))
+    throw refuse(
+      `cannot tell when the cluster has recovered, because in '${workload.name}' nodes answer without a leader too`,
+      `Choose a workload that writes, or use --nemesis ${AIMED}.`,
+    )
 }
 
 function draw(run: ResolvedScenario, hasLeader: boolean): FaultPlan {

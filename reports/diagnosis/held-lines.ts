@@ -53,7 +53,7 @@ function falseLeader(record: RunRecord, faults: readonly FaultView[]): Blame | u
 
 /**
  * A write that is missing later points to a hold or a kill at a line around it, or to a kill just after its acknowledgement, unless
- * there are several of these. A read may only reveal older damage.
+ * there are several of these, or another fault was in force during the write. A read may only reveal older damage.
  */
 function aroundWrite(
   record: RunRecord,
@@ -71,7 +71,7 @@ function aroundWrite(
   const killsAfter = applied.filter(
     ({ summary, startNs = 0 }) => summary.type === 'kill' && startNs > ackNs && startNs <= untilNs,
   )
-  const [fault, other] = [...around, ...killsAfter]
+  const [fault, other] = new Set([...around, ...actingBetween(applied, write.startNs, ackNs), ...killsAfter])
   if (fault?.summary.held === undefined || other !== undefined) return undefined
   const since =
     around.length > 0

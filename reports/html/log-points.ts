@@ -38,7 +38,9 @@ export function logPointSection({ logPoints }: RunRecord): Content {
     html`<p>Ordeal held a thread ${sweepSummary(logPoints)}.</p>`,
     details('Each kind of line, the rarest first', [
       scrollable('Table of the kinds of line', table(COLUMNS, logPoints.kinds)),
-      note('In a miss, the line did not come when ordeal provoked it, or its fault was not confirmed.'),
+      note(
+        'In a miss, the line did not come when ordeal provoked it, its fault was not confirmed, or another fault hit the same node.',
+      ),
     ]),
   )
   return card('log-points', 'Log lines', body)

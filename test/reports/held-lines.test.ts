@@ -90,9 +90,12 @@ describe('the cause of a violation under holds', () => {
     expect(heldLineCause(record, faultViews(record), witness).sentences.join(' ')).toMatch(why)
   })
 
-  it('is not the hold around a write if an ordinary kill followed the write too', () => {
-    const record = recordOf([HOLDS[0], [15.5, 'n1', 'none']])
-    Object.assign(record.faults[1], { type: 'kill', held: undefined })
+  it.each([
+    ['an ordinary kill followed the write too', 'kill', 15.5],
+    ['a partition was in force during the write', 'partition', 14.5],
+  ])('is not the hold around a write if %s', (_, type, at) => {
+    const record = recordOf([HOLDS[0], [at, 'n1', 'none']])
+    Object.assign(record.faults[1], { type, held: undefined })
     const witness = [15, 60].map((s, i) => ({ f: i ? 'read' : 'add', outcome: 'ok', startNs: s * 1e9, endNs: s * 1e9 }))
     expect(heldLineCause(record, faultViews(record), witness).sentences.join(' ')).not.toContain('likeliest')
   })

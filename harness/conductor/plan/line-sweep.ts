@@ -61,6 +61,7 @@ export class LineSweep {
   #doing: string | undefined = 'learning the kinds of log line'
   #ended: SweepEnd | undefined
   #hasTriedAll = false
+  #faultsBeforeTrial = 0
   /** For each election that was provoked without a trap, the time until a write was acknowledged. */
   readonly #outagesNs: number[] = []
   /** The lines of the current provocation. */
@@ -163,8 +164,8 @@ export class LineSweep {
     const { stage, plan } = this.#parts
     const { host, bell, faults, isOver } = stage
     this.#doing = this.#progressOf(trial)
-    const earlier = faults.injected.length
-    const caught = () => faults.injected.slice(earlier).find(({ held }) => held !== undefined)
+    this.#faultsBeforeTrial = faults.injected.length
+    const caught = () => faults.injected.slice(this.#faultsBeforeTrial).find(({ held }) => held !== undefined)
     const episode = this.#parts.episode()
     const step =
       trial.pass === 'kill' ? stepAtLine(trial.moment, 'kill', 0) : stepAtLine(trial.moment, 'hold', this.#holdNs)
@@ -278,7 +279,7 @@ export class LineSweep {
         if (isLate()) failure = `${node} did not answer`
         else yield* this.#poll(isDone, host.nowNs() + POLL_NS)
     if (failure === undefined) yield* this.#poll(isDone, host.nowNs() + LINGER_NS)
-    else yield* this.#giveUp(failure)
+    else yield* this.#giveUp(failure, host.nowNs() - beganNs)
     return writtenNs
   }
 
@@ -293,15 +294,16 @@ export class LineSweep {
   }
 
   /** A cluster that serves nothing also shows no loss. A restart often gets it going, and the run stays unknown at best. */
-  *#giveUp(failure: string): Task {
-    const { stage, sweep } = this.#parts
-    const last = stage.faults.injected.at(-1)
+  *#giveUp(failure: string, waitedNs: number): Task {
+    const { stage, sweep, isOpenEnded, isViolated } = this.#parts
+    const ofTrial = stage.faults.injected.slice(this.#faultsBeforeTrial)
+    const last = ofTrial.find(({ held }) => held !== undefined) ?? stage.faults.injected.at(-1)
     const line = last?.held && kindOfLine(last.held.line)
     const after =
       last && ` after the ${last.family.type} of ${listed(last.hit)}${line ? ` at the log line "${line.name}"` : ''}`
-    this.#ended ??= 'stuck'
+    this.#ended ??= isOpenEnded && isViolated() ? 'violation' : 'stuck'
     this.#doubt(
-      `${failure} for ${seconds(this.#recoveryLimitNs)}${after ?? ', before any fault'}`,
+      `${failure} for ${seconds(Math.floor(waitedNs / 1e9) * 1e9)}${after ?? ', before any fault'}`,
       last === undefined ? 'Choose a workload that writes.' : "Look for the cause in the servers' logs.",
     )
     if (line && sweep.mayKill)
@@ -311,7 +313,8 @@ export class LineSweep {
   #doubtIfNothingHeld(): void {
     const { kinds } = this.#book
     if (kinds.some(({ holds }) => holds > 0) || this.#ended === 'stuck' || this.#ended === 'violation') return
-    if (this.#ended === 'run') this.#doubt('the run ended before any line was held', 'Give a longer `--time`, or none.')
+    if (this.#ended === 'run' && !this.#hasTriedAll)
+      this.#doubt('the run ended before any line was held', 'Give a longer `--time`, or none.')
     else if (kinds.length > 0) this.#doubt(`none of the ${kinds.length} kinds of line could be held`, LOG_HINT)
     else this.#doubt('the servers logged nothing to stdout or stderr, even in elections and restarts', LOG_HINT)
     this.#ended ??= 'complete'

@@ -15,6 +15,11 @@ describe('--nemesis log-points', () => {
     expect(['consul', 'kafka'].map(workloadOf)).toEqual(['register', 'log'])
   })
 
+  it('refuses a workload that cannot show when writes succeed again', async () => {
+    const args = 'run --system consul --workload leadership --nemesis log-points --dry-run'.split(' ')
+    expect(await ordealHere(args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("'leadership'") })
+  })
+
   it.each([
     ['raft-kv', 'log-points', 'cannot hold the threads of raft-kv'],
     ['etcd', 'log-points,kill', 'runs alone'],

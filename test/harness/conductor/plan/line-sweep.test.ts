@@ -51,7 +51,8 @@ class ToyStore {
     if (this.#caught !== undefined) this.#note('kill')
     this.#caught = undefined
     for (const node of nodes) this.#out.add(node)
-    if (nodes.includes(this.leader)) this.#elect(this.leader)
+    if (this.atLines.length >= this.#options.sticksAfterLines) this.leader = undefined
+    else if (nodes.includes(this.leader)) this.#elect(this.leader)
   }
 
   #bringBack(node, action) {
@@ -169,8 +170,17 @@ describe('--nemesis log-points', () => {
     expect(reason).toMatch(/no write was acknowledged for 90 s after the hold of n. at the log line "won the election"/)
   })
 
+  it('also names the hold, and restarts the cluster, if it stands still after the kill that follows a hold', async () => {
+    const options = { compactsEveryMs: 10_000, hasLoggerThread: true, logs: /compacted/, sticksAfterLines: 3 }
+    const { reason, faults } = await swept(options)
+    expect(faults.slice(-3)).toEqual(['hold n1', 'kill n1', 'kill n1,n2,n3'])
+    expect(reason).toMatch(/after the hold of n1 at the log line "compacted"/)
+  })
+
   it('waits only five failovers for a cluster that stands still once it has seen a violation', async () => {
-    const { reason, faults } = await swept({ sticksAtHold: true, isViolated: ({ atLines }) => atLines.length > 0 })
+    const isViolated = ({ atLines }) => atLines.length > 0
+    const { reason, faults, ended } = await swept({ sticksAtHold: true, isViolated })
+    expect(ended).toBe('violation')
     expect(reason).toMatch(/no write was acknowledged for 1\d(\.\d+)? s after the hold/)
     expect(faults.at(-1)).toBe('kill n1,n2,n3')
   })
@@ -178,6 +188,7 @@ describe('--nemesis log-points', () => {
   it.each([
     [{ logs: /^$/ }, 'logged nothing to stdout or stderr'],
     [{ timeMs: 3_000 }, 'the run ended before any line was held'],
+    [{ timeMs: 200_000, logs: /won the election 1$/ }, 'none of the 1 kinds of line could be held'],
   ])('is unknown with %o', async (options, why) => {
     expect(await swept(options)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining(why) })
   })
