@@ -14,6 +14,7 @@ const cellSchema = v.object({
     v.object({
       failure: v.exactOptional(v.object({ kind: v.string() })),
       found: v.exactOptional(v.array(v.string())),
+      assertions: v.exactOptional(v.array(v.string())),
       fingerprint: v.exactOptional(v.string()),
       figures: v.exactOptional(v.pick(figuresSchema, ['outage', 'longOutageMs'])),
     }),

@@ -6,6 +6,7 @@ import { FINDING_CODES } from '../core/doubts/doubt.ts'
 import { LONG_OUTAGE } from '../core/outages/outage.ts'
 import { ANOMALY_GROUPS } from '../core/results/anomaly-groups.ts'
 import { severityOf } from '../core/results/anomaly-kinds.ts'
+import { ASSERTION_FAILED } from '../core/results/assertion.ts'
 import {
   type CellChange,
   type CellResult,
@@ -22,7 +23,7 @@ const OUTAGE_GROWTH = 1.5
 const OUTAGE_NOISE_MS = 1_000
 
 type PlannedCell = Planned['cells'][number]
-type ComparedRun = Pick<JudgedRun, 'found' | 'formerNames' | 'figures' | 'fingerprint'> & {
+type ComparedRun = Pick<JudgedRun, 'found' | 'formerNames' | 'assertions' | 'figures' | 'fingerprint'> & {
   readonly failure?: { readonly kind: string }
 }
 
@@ -95,12 +96,19 @@ function whyNotExcused(kind: string, cell: PlannedCell, runs: readonly ComparedR
   if (cell.expect !== undefined) return `the cell expects ${cell.expect}`
   if (isCovered(kind, Object.keys(past.old?.known ?? {}))) return 'it is no longer listed as known'
   if (!isCovered(kind, past.accepted)) return 'a result cannot be its own baseline'
+  if (kind === ASSERTION_FAILED && hasNewAssertion(runs, past.old?.runs ?? []))
+    return 'another assertion failed in the baseline'
   if (kind !== LONG_OUTAGE || past.outageMs === undefined) return undefined
   const isSimulated = runs.some(({ fingerprint }) => fingerprint !== undefined)
   const allowedMs = Math.max(OUTAGE_GROWTH * past.outageMs, isSimulated ? 0 : past.outageMs + OUTAGE_NOISE_MS)
   const nowMs = longOutageMs(runs) ?? 0
   const seconds = (ms: number) => `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`
   return nowMs > allowedMs ? `the outage grew from about ${seconds(past.outageMs)} to ${seconds(nowMs)}` : undefined
+}
+
+function hasNewAssertion(runs: readonly ComparedRun[], earlier: readonly ComparedRun[]): boolean {
+  const old = new Set(earlier.flatMap(({ assertions = [] }) => assertions))
+  return runs.some(({ assertions = [] }) => assertions.some((message) => !old.has(message)))
 }
 
 function compareFailures(cell: PlannedCell, runs: readonly ComparedRun[], past: Past): readonly CellChange[] {

@@ -148,6 +148,7 @@ const lineSchema = v.union([
     ),
     found: v.exactOptional(v.array(v.string())),
     formerNames: v.exactOptional(v.record(v.string(), v.string())),
+    assertions: v.exactOptional(v.array(v.string())),
     isUndecided: v.exactOptional(v.literal(true)),
     mayHave: v.exactOptional(v.array(v.string())),
     figures: v.exactOptional(figuresSchema),

@@ -23,7 +23,7 @@ import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
 import { ANY_LOSS, type Grouped, groupedAnomaly } from '../core/results/anomaly-groups.ts'
 import { headlineOf } from '../core/results/anomaly-kinds.ts'
-import { ASSERTION_FAILED, areOnlyAssertions } from '../core/results/assertion.ts'
+import { ASSERTION_FAILED, areOnlyAssertions, assertionsIn } from '../core/results/assertion.ts'
 import {
   brokenIn,
   comparisonText,
@@ -73,7 +73,8 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const findings = records.flatMap(doubtsOf).filter(isFinding)
   const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
   const figures = { ...given.figures, ...(headline && { headline }) }
-  const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...formerNamesOf(others) }
+  const forBaseline = { ...formerNamesOf(others), ...assertionsOf(records) }
+  const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...forBaseline }
   if (isExpected(expected ?? { verdict: 'valid' }, verdict, run.kinds)) return { ...run, status: 'passed' }
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const seen = [...names(broken), ...codesOf(findings)]
@@ -150,6 +151,13 @@ function formerNamesOf(anomalies: readonly Named[]): Pick<JudgedRun, 'formerName
   const renamed = anomalies.filter(({ name }) => anomalies.every((each) => releasedName(each) !== name))
   const pairs = renamed.map((each) => [each.name, releasedName(each)])
   return pairs.length === 0 ? {} : { formerNames: Object.fromEntries(pairs) }
+}
+
+/** Times and nodes differ from seed to seed, and an edit of the plan moves its lines, so only the words of a message identify it. */
+function assertionsOf(records: readonly CheckedRecord[]): Pick<JudgedRun, 'assertions'> {
+  const failed = records.flatMap(({ results }) => assertionsIn(results))
+  const words = failed.map(({ message }) => clipped(message.replaceAll(/-?\d+(\.\d+)?/g, '#'), LONGEST_SENTENCE))
+  return words.length === 0 ? {} : { assertions: [...new Set(words)] }
 }
 
 function codesOf(findings: readonly Doubt[]): readonly string[] {

@@ -82,6 +82,8 @@ export type JudgedRun = {
   readonly found?: readonly string[]
   /** Maps a name in `found` to the one that a baseline of an earlier release has for the same anomalies, if it differs. */
   readonly formerNames?: { readonly [name: string]: string }
+  /** The messages of the failed assertions, without their numbers. All assertions share one name, so a baseline compares these. */
+  readonly assertions?: readonly string[]
   /** If set, a checker or a directed scenario reached no verdict, so the run may have more anomalies than were found. */
   readonly isUndecided?: true
   /** If set, the undecided checks can hide only these anomalies. */

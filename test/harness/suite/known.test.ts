@@ -3,6 +3,7 @@ import { LOSS_UNDECIDED } from '../../../checkers/proof-of-loss.ts'
 import { because, doubting } from '../../../harness/core/doubts/doubt.ts'
 import { expectationOf } from '../../../harness/core/option-values.ts'
 import { ANOMALY_GROUPS } from '../../../harness/core/results/anomaly-groups.ts'
+import { assertionRows } from '../../../harness/core/results/assertion.ts'
 import { totalsOf } from '../../../harness/core/results/totals.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
 import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
@@ -14,6 +15,7 @@ import { warnOfUnknownNames } from '../../../harness/suite/known-names.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
 
 const found = (anomaly) => ({ checker: 'a', verdict: 'invalid', anomalies: [anomaly] })
+const asserted = (message) => assertionRows([{ message, timeNs: 0 }])[0]
 const DEAD = because('not-recovered', 'n2 took no write')
 const RESULTS = {
   valid: { checker: 'a', verdict: 'valid', anomalies: [] },
@@ -29,6 +31,9 @@ const RESULTS = {
   offsets: found({ name: 'inconsistent-offsets' }),
   message: found({ name: 'lost-message' }),
   ofPlugin: found({ name: 'order-gone', damage: 'lost' }),
+  slow: asserted('the failover to n2 took 1175.001 ms'),
+  slower: asserted('the failover to n3 took 2300 ms'),
+  unelected: asserted('nobody was elected'),
   twice: found({ name: 'duplicate-effect' }),
   outage: found({ name: 'long-outage' }),
   staleOrLost: { ...found({ name: 'stale-read' }), ...doubting(LOSS_UNDECIDED) },
@@ -156,6 +161,16 @@ it.each([
     expect(combine([withOldFailuresPassed(journal(names), identified)]).status).toBe(status)
   },
 )
+
+it.each([
+  ['slower', 'passed'],
+  ['unelected', 'failed'],
+  ['slow unelected', 'failed'],
+])('with a baseline in which a failover was slow, a run with the failed assertions "%s" has %s', (names, status) => {
+  const result = combine([withOldFailuresPassed(journal(names), baselineOf('slow'))])
+  expect(result.status).toBe(status)
+  expect(suiteSummary(result).includes('because another assertion failed')).toBe(status === 'failed')
+})
 
 describe('the name of a group of anomalies', () => {
   it.each([
