@@ -134,8 +134,8 @@ const MOST_ANOMALIES = 10
 
 function witnessesOf(record: RunRecord, history: History): readonly Section[] {
   const [first] = anomaliesOf(record)
-  if (first === undefined) return []
-  return [{ title: 'The first witness', lines: witnessLines(record, history, first.anomaly) }]
+  const lines = first === undefined ? [] : witnessLines(record, history, first.anomaly)
+  return lines.length === 0 ? [] : [{ title: 'The first witness', lines }]
 }
 
 const KNOWN: readonly (readonly [start: string, text: string])[] = [

@@ -25,6 +25,8 @@ const KEY_LENGTH = 40
 const LABEL_LENGTH = 60
 
 export function witnessLines(record: RunRecord, history: History, anomaly: Anomaly): readonly string[] {
+  // A failed assertion or a violation inside a node has no operations, so none can be missing.
+  if (anomaly.ops.length === 0) return []
   const named = isOwnCode(record.scenario) ? withCallers(history) : history
   const { total, firstCount, operations } = operationsOf(named, anomaly.ops, MOST_OPERATIONS)
   if (total === 0) return ['  The operations of this witness are not in this history.']

@@ -1,0 +1,21 @@
+/** A suite says of a run only what is true of it, and only what its own report would say. */
+import assert from 'node:assert/strict'
+import { expect, it } from 'vitest'
+import { plan } from '../../../harness/contracts/plan.ts'
+import { cellRunner } from '../../../harness/suite/cell-runner.ts'
+import { expandSuite } from '../../../harness/suite/cells.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+async function runOf(cell) {
+  const [{ options }] = expandSuite(cell).cells
+  return (await cellRunner(options)).run(1, { out: temporaryFolder(), keeps: () => false })
+}
+
+it('the witness of a failed assertion does not claim that its operations are missing', async () => {
+  const nemesis = plan(function* (t) {
+    yield* t.kill('leader', { for: '100ms' })
+    assert.fail('it was too slow')
+  })
+  const { failure } = await runOf({ system: 'raft-kv', rate: 10, nemesis })
+  expect(failure.witness).toMatch(/^the assertion in .* it was too slow$/)
+})
