@@ -3,6 +3,7 @@
 import { outageChartOf } from '../../reports/html/outage-chart.ts'
 import { outageFaultsText, outageLine, sharedOutages } from '../../reports/outage-sentences.ts'
 import { riskLines } from '../../reports/risk-sentences.ts'
+import { damagesOf } from '../../reports/total-sentences.ts'
 import { boundsText, LONG_OUTAGE, requestText } from '../core/outages/outage.ts'
 import type { OpCounts, RunRecord } from '../core/results/record.ts'
 import type { RunFigures } from '../core/results/suite-result.ts'
@@ -17,7 +18,7 @@ export function figuresOfRun(record: RunRecord): RunFigures {
     cause: `no ${requestText(longest)} succeeded, with ${outageFaultsText(record, longest) || 'no fault'}`,
   }
   return {
-    totals: totalsOf(record),
+    ...(damagesOf(record).length > 0 && { totals: totalsOf(record) }),
     operations: operationsIn([record.counts.all]),
     ...(failovers !== undefined && { failovers }),
     ...(line && { outage: outage ?? null }),

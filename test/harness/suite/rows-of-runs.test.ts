@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import { plan } from '../../../harness/contracts/plan.ts'
 import { cellRunner } from '../../../harness/suite/cell-runner.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
+import { totalsOfRuns } from '../../../reports/suite/rows.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 async function runOf(cell) {
@@ -18,4 +19,10 @@ it('the witness of a failed assertion does not claim that its operations are mis
   })
   const { failure } = await runOf({ system: 'raft-kv', rate: 10, nemesis })
   expect(failure.witness).toMatch(/^the assertion in .* it was too slow$/)
+})
+
+it('an election has no totals, since it can lose no write', async () => {
+  const run = await runOf({ system: 'bully', time: '2s', nemesis: 'none' })
+  expect(run.figures.operations).toBeGreaterThan(0)
+  expect(totalsOfRuns([run])).toBe('')
 })
