@@ -116,6 +116,7 @@ export class App {
     const added = await preparing.finally(() => this.signal.aborted && this.made.undoAll())
     this.signal.throwIfAborted()
     this.instances.push(...added)
+    this.trails.isCalm = true // A further program has destinations of its own.
     for (const { server } of added) appendFileSync(server.log, '')
     for (const instance of added) this.#limitLog(instance).catch(() => {}) // It rejects when the application stops.
     for (const watcher of this.#watchers) this.#watch(added)(...watcher)

@@ -48,6 +48,7 @@ export async function runCalmPhase(service: ServiceTest, onWait: (what: string) 
     if (calm.doubt === undefined)
       await app.awaitFirstCommit({ withinMs: scenario.recoveryMs ?? SLOWEST_COMMIT_MS, signal })
     signal.throwIfAborted()
+    app.trails.isCalm = false
     return calm
   } finally {
     over.abort()

@@ -20,7 +20,7 @@ type Connection = {
 /** Picks the one request that a hold is for. */
 export type Aim = (request: TracedRequest) => boolean
 
-/** A refusal resets the connection of each output, unless inputs come over it too. */
+/** A refusal resets the connection of each output, unless inputs come over it too, or the output is a detour. */
 type Hold = { readonly kind: HeldRequests | 'refusal' | Aim; held: number; readonly spared: Set<Connection> }
 
 export class Gate {
@@ -160,7 +160,9 @@ function appliesTo({ kind, spared }: Hold, connection: Connection, request: Wait
   // The rest of a request that has begun to pass must follow it.
   if (request.continues || spared.has(connection)) return false
   if (typeof kind === 'function') return request.traced !== undefined && kind(request.traced)
-  return kind === 'refusal' ? request.kind === 'outputs' && !connection.consumes : request.kind === kind
+  if (kind !== 'refusal') return request.kind === kind
+  // Celery, for one, drops an input whose retry it cannot publish. A broker that takes acknowledgements would take the retry too.
+  return request.kind === 'outputs' && !connection.consumes && !request.traced?.isDetour
 }
 
 /** Joins the frames of a request, because its input's id may be in the last one. Another frame between them ends the joining. */

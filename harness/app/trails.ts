@@ -17,6 +17,8 @@ export type TracedRequest = {
   readonly place: string
   /** Any request to a database may carry a result, but only an output to a broker. */
   readonly mayBeResult: boolean
+  /** The output goes where none went without faults, as a retry or a dead letter does. */
+  readonly isDetour: boolean
   readonly positions: readonly Position[]
   note(what: 'passed' | 'held' | 'failed'): void
 }
@@ -45,6 +47,9 @@ export class Trails {
   readonly positions: Map<string, Position[]> = new Map()
   /** The number of requests to each place that could carry results. */
   readonly requestsTo: Map<string, number> = new Map()
+  /** While this is set, the destinations of outputs are taken for the usual ones. */
+  isCalm = true
+  readonly #usualDestinations = new Set<string>()
   readonly #inputs: KnownInputs
   readonly #events = new Map<number, InputEvent[]>()
   /** The inputs that the present process of each instance has had to do with. */
@@ -103,7 +108,10 @@ export class Trails {
       if (what === 'passed' && request.settles !== undefined) this.#settle(instance, request.settles)
       noted = what
     }
-    return { place, mayBeResult: mayBeResult(place, request), positions, note }
+    const { destinations = [] } = request
+    if (this.isCalm) for (const each of destinations) this.#usualDestinations.add(each)
+    const isDetour = destinations.length > 0 && !destinations.some((each) => this.#usualDestinations.has(each))
+    return { place, mayBeResult: mayBeResult(place, request), isDetour, positions, note }
   }
 
   #settle(instance: string, { how, messages }: NonNullable<ServiceRequest['settles']>): void {

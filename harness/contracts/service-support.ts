@@ -107,6 +107,8 @@ export type RequestReader = {
 export type ServiceRequest = {
   /** 'consume' asks for inputs. */
   readonly kind: HeldRequests | 'consume' | 'other'
+  /** The topics, exchanges or queues to which an output goes. */
+  readonly destinations?: readonly string[]
   /** This is set if the broker could make the request durable before the outputs that precede it on its connection. */
   readonly mayOvertakeOutputs?: boolean
   /** The frame is a later part of a request. It never begins a hold, and waits only if the frames before it do. */

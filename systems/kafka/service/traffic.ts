@@ -66,7 +66,11 @@ export class Traffic {
         }
         if (request.isFetch) fetches = true
         const messages = request.committed?.flatMap(newlyCovered) ?? []
-        return { kind: request.kind, ...(messages.length > 0 && { settles: { how: 'acknowledged', messages } }) }
+        return {
+          kind: request.kind,
+          ...(request.written && { destinations: request.written }),
+          ...(messages.length > 0 && { settles: { how: 'acknowledged', messages } }),
+        }
       },
     }
   }

@@ -79,6 +79,15 @@ export class AmqpReader implements RequestReader {
     return { settles: { how, messages } }
   }
 
+  #publish(channel: number, exchange: string, routingKey: string): ServiceRequest {
+    const usage = this.#usage
+    this.#publishingChannel = channel
+    if (!this.#modes.has(channel) && usage.hasOutputs) usage.habits.add('no-confirms')
+    // A routing key may differ for each message, unless it names a queue.
+    const destinations = [exchange === '' ? routingKey : `exchange:${exchange}`]
+    return { ...request('outputs', usage.publish(exchange, routingKey)), destinations, isUnfinished: true }
+  }
+
   #method(channel: number, frame: Buffer): ServiceRequest {
     const [usage, mode] = [this.#usage, this.#modes.get(channel)]
     const method = METHODS[`${frame.readUInt16BE(7)}.${frame.readUInt16BE(9)}`]
@@ -91,9 +100,7 @@ export class AmqpReader implements RequestReader {
     }
     switch (method) {
       case 'basic.publish':
-        this.#publishingChannel = channel
-        if (mode === undefined && usage.hasOutputs) usage.habits.add('no-confirms')
-        return { ...request('outputs', usage.publish(text(), text())), isUnfinished: true }
+        return this.#publish(channel, text(), text())
       case 'basic.ack':
         if (!mode?.startsWith('tx'))
           return { kind: 'commits', mayOvertakeOutputs: true, ...this.#settling(method, channel, frame) }

@@ -44,6 +44,11 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
     ])
   })
 
+  it('is valid if it publishes a retry for each write that fails', async ({ expect }) => {
+    const { verdict, app } = await tested(underApp, 'publishes-retries', 'refuse-outputs')
+    expect({ verdict, steps: app.steps }).toMatchObject({ verdict: 'valid', steps: [{ outcome: 'reached' }] })
+  })
+
   it("loses messages under during('service-steps') too, if it marks them first", async ({ expect }) => {
     const { results } = await tested(underCluster, 'marks-first', 'kill-before-output')
     expect(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain('lost-message')

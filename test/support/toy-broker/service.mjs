@@ -44,6 +44,13 @@ const WITH_DATABASE = {
   requeues: store,
 }
 
+/** As in Celery, a retry is a new message on another connection, and the input is rejected if that cannot be sent. */
+async function publishRetry(socket, id) {
+  socket.write(`T${id}\n`)
+  await once(socket, 'data')
+  socket.on('error', () => {}).end()
+}
+
 function serve(isFirst) {
   const open = () => connect({ host: '127.0.0.1', port: Number(address.split(':')[1]), noDelay: true })
   const socket = open()
@@ -62,6 +69,13 @@ function serve(isFirst) {
     if (style === 'filter' && id % 5 === 0) return send('A', id)
     if (line.startsWith('R') && (style === 'dead-letter' || style === 'park'))
       return send(style === 'park' ? 'W' : 'D', id)
+    if (style === 'publishes-retries')
+      return store(id)
+        .catch(() => publishRetry(open(), id))
+        .then(
+          () => send('A', id),
+          () => send('J', id),
+        )
     if (style in WITH_DATABASE)
       return WITH_DATABASE[style](id).then(
         () => send('A', id),

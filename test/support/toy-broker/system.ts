@@ -1,7 +1,7 @@
 /**
  * A queue in the test's own process, against which `--app` runs without containers. A service sends S to subscribe, P to publish, A to
  * acknowledge, and D or W to move an input to the dead letters or to another queue. It gets I for an input, R for a redelivery and C for a confirm.
- * J rejects an input, and N requeues it. The queue drops an input at its delivery limit.
+ * J rejects an input, N requeues it, and T publishes a copy that comes later. The queue drops an input at its delivery limit.
  * Even and odd ids form two partitions. L subscribes as S does, but skips what waits in a partition that has never had an acknowledgement.
  */
 import { once } from 'node:events'
@@ -13,7 +13,7 @@ import { defineSystem } from '../../../harness/index.ts'
 
 export const toyService = (style) => `'${process.execPath}' '${import.meta.dirname}/service.mjs' {brokers} ${style}`
 
-const KINDS = { S: 'consume', L: 'consume', P: 'outputs', A: 'commits' }
+const KINDS = { S: 'consume', L: 'consume', P: 'outputs', T: 'outputs', A: 'commits' }
 const messageOf = (id) => ({ body: Buffer.from(id), headers: {} })
 const SETTLES = { A: 'acknowledged', J: 'rejected', N: 'requeued' }
 const reader = {
@@ -21,11 +21,12 @@ const reader = {
   read(frame) {
     const [letter] = String(frame)
     const settles = SETTLES[letter] && { how: SETTLES[letter], messages: [messageOf(frame)] }
-    return { kind: KINDS[letter] ?? 'other', ...(settles && { settles }) }
+    return { kind: KINDS[letter] ?? 'other', destinations: [letter], ...(settles && { settles }) }
   },
   deliveredIn: (bytes) => (String(bytes).match(/[IR]\d{9}/g) ?? []).map(messageOf),
 }
 const DELIVERY_LIMIT = 5
+const RETRY_MS = 1_000
 const partitionOf = (id) => Number(String(id)) % 2
 
 async function connect() {
@@ -52,8 +53,9 @@ async function connect() {
       if (letter === 'A') committed.add(partitionOf(id))
       if (letter === 'N' && open.has(id)) ready.unshift(`R${id}`)
       if (letter === 'L') ready.push(...ready.splice(0).filter((each) => committed.has(partitionOf(each.slice(1)))))
+      if (letter === 'T') setTimeout(() => deliveries.delete(id) && ready.push(`I${id}`) && deliver(), RETRY_MS)
       if (KINDS[letter] === 'consume') consumers.set(socket, open)
-      else if (letter === 'P') socket.write(`C${id}\n`)
+      else if (KINDS[letter] === 'outputs') socket.write(`C${id}\n`)
       else open.delete(id)
       deliver()
     })

@@ -34,13 +34,17 @@ function service(from = 'in', to = 'out') {
 describe("the reader of a service's AMQP frames", () => {
   it('lets only acks and heartbeats overtake a publish', () => {
     expect(service().read(publish('', 'q'), HEADER, BODY, ACK, frame(8, []), method(60, 120))).toEqual([
-      { kind: 'outputs', isUnfinished: true },
+      { kind: 'outputs', destinations: ['q'], isUnfinished: true },
       { kind: 'outputs', continues: true, isUnfinished: true },
       { kind: 'outputs', continues: true },
       { kind: 'commits', mayOvertakeOutputs: true },
       { kind: 'other', mayOvertakeOutputs: true },
       { kind: 'other' },
     ])
+  })
+
+  it('takes an exchange for one destination, whatever the routing key', () => {
+    expect(service().read(publish('x', 'order.7'))[0].destinations).toEqual(['exchange:x'])
   })
 
   it("lets nothing overtake content that follows another channel's publish", () => {

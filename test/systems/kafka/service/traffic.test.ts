@@ -36,6 +36,11 @@ const join = (api, member) =>
   encoded(api, 'g', 45_000, 300_000, member, null, 'consumer', [{ name: 'range', metadata }])
 
 describe('the reader of Kafka requests', () => {
+  it('takes the topics of a Produce for its destinations', () => {
+    const produce = encoded('produceV9', 1, 100, records, {})
+    expect(new Traffic().reader(Symbol()).read(produce)).toEqual({ kind: 'outputs', destinations: ['a', 'b'] })
+  })
+
   const joined = { kind: 'consume', group: 'g', member: 'm' }
   for (const [name, args, expected] of [
     ['produce', [1, 100, records, {}], { kind: 'outputs', acks: 1, written: ['a', 'b'] }],
