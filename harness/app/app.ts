@@ -50,6 +50,7 @@ export class App {
   readonly #isInput = (id: number): boolean => this.feeds.some(({ ledger }) => ledger.inputs.has(id))
   readonly trails: Trails = new Trails({
     has: this.#isInput,
+    haveBegun: () => this.feeds.some(({ ledger }) => ledger.inputs.size > 0),
     isOpen: (id) => this.feeds.some(({ ledger }) => ledger.isOpen(id)),
     namedBy: (message) => this.feeds[0]?.inputs.inputsIn?.(message) ?? idsIn(message, this.#isInput),
   })

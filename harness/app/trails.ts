@@ -31,6 +31,7 @@ export type Tap = {
 
 type KnownInputs = {
   has(id: number): boolean
+  haveBegun(): boolean
   /** The input has no result yet, and no step was blamed for that. */
   isOpen(id: number): boolean
   namedBy(message: Message): readonly number[]
@@ -45,7 +46,7 @@ export class Trails {
   readonly seen: Set<InputEvent['what']> = new Set()
   /** For each input and instance, the requests in the order of their arrival. */
   readonly positions: Map<string, Position[]> = new Map()
-  /** The number of requests to each place that could carry results. */
+  /** The number of requests to each place that could carry results. Those before the first input, such as migrations, could not. */
   readonly requestsTo: Map<string, number> = new Map()
   /** While this is set, the destinations of outputs are taken for the usual ones. */
   isCalm = true
@@ -71,7 +72,7 @@ export class Trails {
       },
       trace: (request, bytes) => {
         if (!mayBeResult(place, request)) return this.#traced(instance, place, [], request)
-        this.requestsTo.set(place, (this.requestsTo.get(place) ?? 0) + 1)
+        if (this.#inputs.haveBegun()) this.requestsTo.set(place, (this.requestsTo.get(place) ?? 0) + 1)
         const text = place === BROKERS ? undefined : FIRST_TEXT.exec(bytes.toString('latin1', 0, SEARCHED_BYTES))?.[0]
         const ids = idsInRequest(bytes, this.#inputs.has)
         const followed = ids.length > 0 || place === BROKERS ? [] : previous

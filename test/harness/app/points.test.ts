@@ -23,8 +23,8 @@ const brokerReader = {
   },
 }
 
-function relay() {
-  const trails = new Trails({ has: isInput, isOpen: () => true, namedBy: () => [] })
+function relay(haveBegun = () => true) {
+  const trails = new Trails({ has: isInput, haveBegun, isOpen: () => true, namedBy: () => [] })
   const gate = new Gate()
   const database = new DatabaseReader(isInput)
   function connect(place) {
@@ -84,6 +84,15 @@ it.each([
     expect(await first(21)).toEqual(TRANSACTION.slice(passing.length))
   },
 )
+
+it('a database that the service uses only at its start has no point, since no input would reach it', async () => {
+  let haveBegun = false
+  const { trails, connect } = relay(() => haveBegun)
+  await connect('migrations')(0, 'login', 'create table')
+  haveBegun = true
+  await connect('db')(0, 'insert #')
+  expect(pointsOf(trails, 1).map(nameOf)).toEqual(['db 1'])
+})
 
 it('a publish is held from its first frame, although its id is in the last, so that an acknowledgement can overtake it', async () => {
   const { gate, connect, points, trails } = await learned([], ['head', 'body #'])
