@@ -84,6 +84,8 @@ export class StepRunner implements ServiceSteps {
   }
 
   get doubts(): readonly Doubt[] {
+    if (this.tried.length > 0 && this.tried.every(({ outcome }) => outcome === 'not-checked'))
+      return [because('fault-impossible', 'no fault was injected, because no chosen step fits this service')]
     const missed = this.tried.filter(({ why }) => why !== undefined)
     const [first] = missed
     if (first === undefined || this.failure !== undefined) return [this.failure ?? []].flat()

@@ -246,6 +246,18 @@ it.each([
 })
 
 it.each([
+  [['refuse-outputs'], ['fault-impossible']],
+  [['refuse-outputs', 'kill-brokers'], []],
+])('the steps %j, of which the first does not fit the service, leave the doubts %j', async (names, codes) => {
+  skipWaits()
+  const { app, signal } = fed()
+  const steps = new StepRunner(app, { victims: 'all' }, {}, async () => ({}))
+  await steps.run(names, { act: async () => true, nowNs: () => 0, over: signal })
+  expect(steps.tried[0].outcome).toBe('not-checked')
+  expect(steps.doubts.map(({ code }) => code)).toEqual(codes)
+})
+
+it.each([
   ['slow', 0, 1],
   ['waiting for the brokers', 80_000, 0],
 ])('a long recovery gets a warning only if the service was to blame: %s', async (_, awayMs, warnings) => {
