@@ -13,6 +13,8 @@ const WAITING_MIN = 20
 const TRICKLE = { leastMs: 500, mostMs: 10_000, shareOfWait: 0.2 }
 const BACKLOG_MAX = 100
 const ACCEPT_MS = 30_000
+/** A send that takes this long has waited for the brokers. */
+const HINDERED_SEND_MS = 3_000
 const LOOK_AGAIN_MS = 25
 /** Each read gives all results, so the reads get rarer in a long run. */
 const PAUSE_MS_PER_RESULT = 0.05
@@ -49,6 +51,8 @@ export class Feed {
   readProblem: string | undefined
   /** The last time at which a send failed, as it does while the brokers are away. */
   failedMs = 0
+  /** The last time at which a send failed or hung, or a read failed. Until then, the application could not show that it works. */
+  hinderedMs = 0
   /** The start of the last read that succeeded, and of the last one that reached the end. */
   readMs = 0
   completeMs = 0
@@ -112,6 +116,7 @@ export class Feed {
       this.readProblem = undefined
     } catch (error) {
       this.readProblem = messageOf(error)
+      this.hinderedMs = performance.now()
     }
   }
 
@@ -132,8 +137,10 @@ export class Feed {
     const input = this.ledger.noteSent(id, partition)
     const completion = await this.inputs.send(id, partition)
     this.sendProblem = completion.type === 'ok' ? undefined : completion.error?.message
+    const nowMs = performance.now()
     if (completion.type === 'ok') this.ledger.noteAccepted(input)
-    else this.failedMs = performance.now()
+    else this.failedMs = nowMs
+    if (completion.type !== 'ok' || nowMs - input.sentMs >= HINDERED_SEND_MS) this.hinderedMs = nowMs
     return completion
   }
 

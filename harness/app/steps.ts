@@ -139,8 +139,8 @@ export class StepRunner implements ServiceSteps {
     const beganMs = performance.now()
     const { wasStuck, doubt } = await this.#awaitRecovery(this.lastIndex, over)
     this.failure = doubt
-    // The time in which the brokers took no inputs is not the service's.
-    const sinceMs = Math.max(beganMs, ...this.#app.feeds.map(({ failedMs }) => failedMs))
+    // The time in which the brokers took no inputs, or showed no results, is not the service's.
+    const sinceMs = Math.max(beganMs, ...this.#app.feeds.map(({ hinderedMs }) => hinderedMs))
     const seconds = Math.floor((performance.now() - sinceMs) / 1000)
     if (seconds >= SLOW_RECOVERY_S && doubt === undefined && !wasStuck)
       this.warnings.push(

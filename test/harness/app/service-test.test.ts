@@ -257,14 +257,20 @@ it.each([
   expect(steps.doubts.map(({ code }) => code)).toEqual(codes)
 })
 
+const refuse = () => Promise.reject(new Error('no leader'))
+
 it.each([
-  ['slow', 0, 1],
-  ['waiting for the brokers', 80_000, 0],
-])('a long recovery gets a warning only if the service was to blame: %s', async (_, awayMs, warnings) => {
+  ['it is slow', 'send', async () => true, 1],
+  ['sends fail', 'send', refuse, 0],
+  ['a send waits for the brokers, and then succeeds', 'send', () => sleep(80_000).then(() => true), 0],
+  ['reads of the results fail', 'results', refuse, 0],
+])('a long recovery gets a warning only if the service was to blame: %s', async (_, method, meanwhile, warnings) => {
   skipWaits()
-  const { app, feed, signal } = fed()
-  feed.rate = 0
-  feed.failedMs = performance.now() + awayMs
+  const { app, broker, feed, signal } = fed()
+  feed.rate = 1
+  const usual = { ...broker }
+  broker[method] = meanwhile
+  void sleep(80_000).then(() => Object.assign(broker, usual))
   const steps = new StepRunner(app, {}, {}, () => sleep(90_000).then(() => ({})))
   await steps.run(['kill-brokers'], { act: async () => true, nowNs: () => 0, over: signal })
   expect(steps.warnings).toHaveLength(warnings)
