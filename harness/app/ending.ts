@@ -4,7 +4,7 @@ import { until } from '../contracts/until.ts'
 import { messageOf } from '../core/errors.ts'
 import type { Leftovers } from '../core/service.ts'
 import type { ServiceTest } from './service-test.ts'
-import { whyUnproven } from './setup.ts'
+import { couldHaveBeenKept, whyUnproven } from './setup.ts'
 import { awaitQuiet } from './waits.ts'
 
 const READ_MS = 90_000
@@ -25,6 +25,9 @@ export async function endService(service: ServiceTest, afterId: number, works: b
   const isRead = works && (await until({ withinMs: READ_MS, signal }, () => feed.completeMs > endedMs))
   const missing = feed.ledger.missingBetween(afterId).map(({ id }) => id)
   const unread = missing.filter((id) => service.inputs.printed.mayBeUnread.has(id))
+  const places = typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service))
+  const gone = missing.filter((id) => !places.some(({ inputs }) => inputs.includes(id)))
+  const kept = couldHaveBeenKept(service, gone)
   const [unsettled = null] = [
     !works && 'the service was not known to work',
     !isIdle && 'the service did not become idle',
@@ -33,17 +36,14 @@ export async function endService(service: ServiceTest, afterId: number, works: b
     typeof left === 'string' && !isDecided() && `ordeal could not read what the brokers still have (${left})`,
     !isRead && `the results could not be read to their end (${feed.readProblem ?? 'a transaction may still be open'})`,
     missing.length > 0 && unread.length === missing.length && 'all that --results printed vanished between two reads',
-    whyUnproven(service, missing),
+    kept.length > 0 && gone.every((id) => kept.includes(id) || unread.includes(id)) && whyUnproven(service),
   ].filter((why) => typeof why === 'string')
-  const places = typeof left === 'string' ? [] : left.flatMap((each) => placeOf(each, service))
   // The other missing results still prove a loss.
-  const vanished = {
-    place: 'rows that --results may have stopped printing',
-    kind: 'other',
-    inputs: unread,
-    nameless: 0,
-  } as const
-  return { unsettled, places: unread.length === 0 ? places : [...places, vanished] }
+  const unproven = [
+    { place: 'rows that --results may have stopped printing', kind: 'other', inputs: unread, nameless: 0 },
+    { place: 'a queue whose settings ordeal did not apply', kind: 'other', inputs: kept, nameless: 0 },
+  ] as const
+  return { unsettled, places: [...places, ...unproven.filter(({ inputs }) => inputs.length > 0)] }
 }
 
 async function readLeftovers({ broker, signal }: ServiceTest, withinMs: number): Promise<readonly Leftover[] | string> {

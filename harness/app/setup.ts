@@ -30,12 +30,19 @@ export function setupDoubts(service: ServiceTest): readonly Doubt[] {
   ].filter((doubt) => doubt !== false)
 }
 
-/** Returns why the missing results prove no loss, if a setting that was not applied could have kept their inputs. */
-export function whyUnproven(service: ServiceTest, missing: readonly number[]): string | undefined {
-  const keeping = ignoredIn(service, 'keeps')
-  const events = missing.flatMap((id) => service.app.trails.of(id))
-  if (keeping === undefined || !events.some(({ what }) => what === 'rejected' || what === 'requeued')) return undefined
-  return `the service has rejected inputs, and ordeal did not apply ${keeping}, which could have kept them`
+/** Returns those of the inputs that a queue has dropped, and that a setting which was not applied could have kept. */
+export function couldHaveBeenKept(service: ServiceTest, gone: readonly number[]): number[] {
+  if (ignoredIn(service, 'keeps') === undefined) return []
+  const limit = service.broker.deliveryLimit?.() ?? Infinity
+  return gone.filter((id) => {
+    const events = service.app.trails.of(id).map(({ what }) => what)
+    const last = events.findLast((what) => what === 'acknowledged' || what === 'rejected' || what === 'requeued')
+    return last === undefined ? events.filter((what) => what === 'delivered').length >= limit : last !== 'acknowledged'
+  })
+}
+
+export function whyUnproven(service: ServiceTest): string {
+  return `the service has rejected or returned inputs, and ordeal did not apply ${ignoredIn(service, 'keeps')}, which could have kept them`
 }
 
 export function setupWarnings(service: ServiceTest): readonly string[] {

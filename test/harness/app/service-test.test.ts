@@ -136,16 +136,34 @@ describe('a set-up that cannot show a loss', () => {
 
   it.each([
     ['keeps', 'rejected', expect.stringContaining('did not apply a=b, which could have kept them'), []],
+    ['keeps', 'delivered', expect.stringContaining('could have kept them'), []],
     ['keeps', 'acknowledged', null, []],
     ['drops', 'rejected', null, ['unfit-setup']],
     ['none', 'rejected', null, []],
   ])("has a queue's setting that %s, and lost inputs that were %s", async (effect, what, unsettled, codes) => {
     const service = { ...(await withLosses()), ignoredSettings: [{ text: 'a=b', effect }] }
     service.app.trails.of = () => [{ what }]
+    service.broker.deliveryLimit = () => 1
     expect(await endService(service, 0, true)).toMatchObject({ unsettled })
     const { warnings, causes } = concluded(service)
     expect(warnings).toEqual([expect.stringContaining('left out a=b')])
     expect(causes[0].doubts?.map(({ code }) => code) ?? []).toEqual(codes)
+  })
+
+  it('still proves the loss of an input that was acknowledged, beside one that a setting could have kept', async () => {
+    const service = { ...(await withLosses()), ignoredSettings: [{ text: 'a=b', effect: 'keeps' }] }
+    const [first] = service.feed.ledger.inputs.keys()
+    service.app.trails.of = (id) =>
+      (id === first ? ['rejected'] : ['requeued', 'acknowledged']).map((what) => ({ what }))
+    expect(await endService(service, 0, true)).toMatchObject({ unsettled: null, places: [{ inputs: [first] }] })
+  })
+
+  it('does not matter to rejected inputs that the brokers still have', async () => {
+    const service = { ...(await withLosses()), ignoredSettings: [{ text: 'a=b', effect: 'keeps' }] }
+    const messages = [...service.feed.ledger.inputs.keys()].map((id) => ({ body: Buffer.from(`${id}`), headers: {} }))
+    service.broker.leftovers = async () => [{ place: 'orders.dead', kind: 'dead', messages }]
+    service.app.trails.of = () => [{ what: 'rejected' }]
+    expect(await endService(service, 0, true)).toMatchObject({ unsettled: null, places: [{ kind: 'dead' }] })
   })
 
   it.each([
