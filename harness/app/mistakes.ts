@@ -26,8 +26,9 @@ export function causeOfLoss(events: readonly InputEvent[], evidence: Evidence): 
   const delivery = deliveries.at(-1)
   if (delivery === undefined) {
     if (isOfSpare && !events.some(isRequest)) return 'starts-at-latest'
+    // Without acknowledgements, an input is lost even if its delivery never gets past the relay.
     return seen.has('delivered')
-      ? habitOf(evidence, 'transient')
+      ? habitOf(evidence, 'transient', 'auto-ack')
       : causeOfGivingUp({ earlier: [], last: events }, evidence)
   }
   const earlier = events.slice(0, events.lastIndexOf(delivery))

@@ -43,6 +43,7 @@ it.each([
   ['delivered terminated acknowledged', { habits: ['timed-commits'] }, 'drops-at-shutdown'],
   ['delivered held:db killed', { habits: ['transient'] }, 'transient'],
   ['', { habits: ['transient'] }, 'transient'],
+  ['', { habits: ['auto-ack'], step: 'kill-brokers' }, 'auto-ack'],
   ['acknowledged', { isOfSpare: true }, 'starts-at-latest'],
   ['delivered terminated acknowledged', { isOfSpare: true }, 'drops-at-shutdown'],
   ['', { habits: ['rejects', 'timed-commits'] }, undefined],
