@@ -51,7 +51,7 @@ const optionsSchema = v.strictObject({
 })
 
 /**
- * Returns the `client` of a definition. It sends each request once, to its own node. It follows no redirect, because a
+ * Returns the `client` of a definition. It sends each change once, to its own node. It follows no redirect, because a
  * deposed leader may redirect a write that is already in its log. Throws PluginError SYSTEM_SHAPE for invalid options.
  */
 export function httpClient(options: HttpClientOptions): ClientOpener {
@@ -72,16 +72,16 @@ export function httpClient(options: HttpClientOptions): ClientOpener {
           ...(body && { 'content-type': type, 'content-length': Buffer.byteLength(body) }),
           ...options.headers,
         }
-        const response = await new Promise<IncomingMessage>((resolve, reject) => {
-          http.request({ host, port, agent, method, path, headers, signal }, resolve).on('error', reject).end(body)
-        })
-        const answer = await text(response)
-        if (request.f === 'read' && answer === '' && mayBeCutOff(response))
-          return unsuccessful(
-            request,
-            'NO_BODY',
-            'the connection ended after the headers, which gave no Content-Length',
-          )
+        const ask = async () => {
+          const response = await new Promise<IncomingMessage>((resolve, reject) => {
+            http.request({ host, port, agent, method, path, headers, signal }, resolve).on('error', reject).end(body)
+          })
+          return { response, answer: await text(response) }
+        }
+        const first = await ask()
+        // A store may also answer so for a key that holds nothing. Unlike a dead server, it then does so again.
+        const isInDoubt = request.f === 'read' && first.answer === '' && mayBeCutOff(first.response)
+        const { response, answer } = isInDoubt ? await ask() : first
         return completionOf(request, response.statusCode ?? 0, answer.trim(), options)
       } catch (error) {
         if (signal.aborted) return unsuccessful(request, 'NO_ANSWER', `no answer within ${Math.ceil(deadlineMs)} ms`)

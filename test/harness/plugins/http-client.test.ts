@@ -26,13 +26,17 @@ async function storeThat(answer, options = {}) {
 
 describe('httpClient', () => {
   it.each([
-    ['', 'fail'],
-    ['7', 'ok'],
-  ])('takes the body %j of a read without a length for %s', async (body, type) => {
-    const { invoke } = await storeThat(({ socket }) =>
-      socket.end(`HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n${body}`),
-    )
-    expect(await invoke(READ)).toMatchObject({ type })
+    [['7'], { type: 'ok', value: 7 }],
+    [['', ''], { type: 'ok', value: null }],
+    [['', '7'], { type: 'ok', value: 7 }],
+    [['', undefined], { type: 'fail' }],
+  ])('takes the bodies %j, which have no length, for the read %j', async (bodies, completion) => {
+    const { invoke, received } = await storeThat(({ socket }, count) => {
+      const body = bodies[count - 1]
+      socket.end(body === undefined ? '' : `HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n${body}`)
+    })
+    expect(await invoke(READ)).toMatchObject(completion)
+    expect(received).toHaveLength(bodies.length)
   })
 
   it.each([
