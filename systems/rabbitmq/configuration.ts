@@ -102,7 +102,8 @@ function defaults(context: SafetyContext): Settings {
     ...(impliesMnesia(context) && { metadata: 'mnesia' }),
     ...(type !== undefined && { 'queue-type': type }),
     ...(files.queue !== undefined && { 'delivery-limit': 'default' }),
-    ...('queue.x-dead-letter-exchange' in given &&
+    // The default exchange has an empty name, and an empty value is no setting. Its routing key shows it.
+    ...(('queue.x-dead-letter-exchange' in given || 'queue.x-dead-letter-routing-key' in given) &&
       queueType(context) === 'quorum' && {
         'dead-letter': 'on',
         'queue.x-dead-letter-strategy': 'at-most-once',

@@ -156,6 +156,12 @@ describe('the user’s settings', () => {
     expect(() => planned('rabbitmq', { queueConfig })).toThrow("apply-to of a policy: 'Queues'")
   })
 
+  it.each(['dead', ''])('switch dead letters on for the exchange %j', (exchange) => {
+    const definition = { 'dead-letter-exchange': exchange, 'dead-letter-routing-key': 'orders.dead' }
+    const queueConfig = file(JSON.stringify({ 'apply-to': 'quorum_queues', definition }))
+    expect(planned('rabbitmq', { queueConfig }).settings['dead-letter']).toBe('on')
+  })
+
   it('leave out the dead letters of a classic queue, unless it would drop messages', () => {
     const definition = { 'dead-letter-exchange': 'dead' }
     const queueConfig = file(JSON.stringify({ 'apply-to': 'classic_queues', definition }))
