@@ -22,10 +22,10 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   'no-confirms': ['does not ask the broker to confirm its results'],
   'leader-acks': ['takes a result for stored when only the leader has it'],
   'ignored-error': ['gives an input up although storing its result has failed'],
-  rejects: ['rejects inputs, which the broker then drops'],
+  rejects: ['rejects inputs or returns them too often, so that the broker drops them'],
   transient: ['uses queues or messages that are not durable', 'Make its queues and messages durable.'],
   'skips-unfinished': [
-    'takes an input for done after an attempt that stored only a part of it',
+    'takes an input for done after an attempt that did not finish it',
     'Note an input as done in the transaction of its result, or after its last write. If it comes again before that, repeat all writes.',
   ],
   'commits-ahead': [

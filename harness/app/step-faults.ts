@@ -116,7 +116,8 @@ function gapsOf({ trails }: App, points: readonly TriedServicePoint[]): readonly
   const leftOut = points.flatMap(({ outcome }, i) => (outcome === 'left-out' ? String(i + 1) : []))
   return [
     blind.length > 0 &&
-      `Ordeal saw no ids in the requests to ${listed(blind)}, as with TLS or compression, so it did not kill the service between two of them.`,
+      `For most inputs, ordeal saw no request to ${listed(blind)} with their id, so it did not kill the service between two such requests. ` +
+        'TLS and compression hide ids.',
     leftOut.length > 0 &&
       `An input has ${points.length} points, and ordeal left out ${listed(leftOut)}. A plan can try one, with hold-request and kill.`,
   ].filter((sentence) => sentence !== false)

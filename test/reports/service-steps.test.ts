@@ -165,6 +165,13 @@ describe('the report on a service', () => {
     expect(text).not.toMatch(unsaid)
   })
 
+  it.each([
+    ['rejects', 'rejects inputs or returns them too often'],
+    ['skips-unfinished', 'an attempt that did not finish it'],
+  ])('words %s so that it fits each trail that has this cause', (mistake, words) => {
+    expect(textOf(recordWith([step('refuse-outputs', { lost: [1], mistake })], LOSS))).toContain(words)
+  })
+
   const POINTS = [
     {
       place: 'db:5432',

@@ -301,6 +301,7 @@ it('tries the first and the last three of many points, and says which it left ou
   app.learnPoints = () => Object.assign(app, { points: [1, 2, 3, 4, 5, 6, 7, 8].map(request) })
   app.count = () => 1
   app.instances.push({ name: 'app2', gate: { hasCaught: true, counts: {} }, database: { showsIds: true } })
+  app.trails.requestsTo.set('audit', 1)
   const acted = []
   const act = async ({ family, nodes, parameters }) =>
     acted.push(family && `${family} ${parameters.point ?? nodes}`) > 0
@@ -308,7 +309,10 @@ it('tries the first and the last three of many points, and says which it left ou
   await steps.run(['kill-before-output'], { act, nowNs: () => 0, over: signal })
   const atPoints = [1, 2, 3, 6, 7, 8].flatMap((point) => [`hold-request ${point}`, 'kill app2'])
   expect(acted.filter(Boolean)).toEqual(['hold-outputs app', 'kill app', ...atPoints])
-  expect(steps.notChecked).toEqual([expect.stringContaining('left out 4 and 5')])
+  expect(steps.notChecked).toEqual([
+    expect.stringContaining('For most inputs, ordeal saw no request to audit with their id'),
+    expect.stringContaining('left out 4 and 5'),
+  ])
   app.instances.pop()
 })
 
