@@ -145,9 +145,10 @@ describe('the charts in a browser', needs(BROWSER), () => {
     await reading(() => page.locator('#charts').press('Home'))
     await page.getByRole('link', { name: 'Summary' }).click()
     const at = await reading(() => page.getByRole('link', { name: 'show on the timeline' }).first().click())
-    expect(at.text).toContain('partition leader (n3)')
+    // The first witness is the lost write, which ends at a final read.
+    expect(at.text).toContain('At 62.61')
     await until("document.activeElement.id === 'lanes'")
-    expect(await page.inputValue('#timeline-key')).toBe('r7')
+    expect(await page.inputValue('#timeline-key')).toBe('r9')
   })
 
   it('replace the static charts except in print, and the Copy button copies the replay command', async () => {
