@@ -37,7 +37,7 @@ describe.each(FORMS)('%s', (name) => {
     const disguise = ({ ports }) => ({ ports: { ...ports, measure: () => ({ holds: false, detail: null }) } })
     expect(attempt(name, { disguise })).toMatchObject({
       verdict: 'unknown',
-      stopped: expect.stringMatching(/not in force/),
+      stopped: expect.stringContaining('a measurement did not confirm the cut'),
     })
   })
 })
