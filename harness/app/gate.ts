@@ -60,6 +60,10 @@ export class Gate {
     return this.#holds.values().some(({ kind, held }) => typeof kind === 'function' && held > 0)
   }
 
+  get isHolding(): boolean {
+    return this.#holds.size > 0
+  }
+
   get isRefusing(): boolean {
     return this.#holdsOn('refusal').length > 0
   }

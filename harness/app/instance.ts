@@ -189,21 +189,21 @@ export class Instance {
 
   async kill(): Promise<void> {
     this.#shouldRun = false
-    this.#own.trails.noteOnInstance(this.name, 'killed')
+    this.#note('killed')
     await this.server.kill()
     await this.#cleanedUp
   }
 
   async shutDown(): Promise<void> {
     this.#shouldRun = false
-    this.#own.trails.noteOnInstance(this.name, 'terminated')
+    this.#note('terminated')
     if (!(await this.server.shutDown(GRACE_MS))) this.ignoredSigterm = true
     await this.#cleanedUp
   }
 
   /** Resets its connections, and returns their number. */
   disconnect(onlyWriters: boolean): number {
-    if (!onlyWriters || this.gate.heldWriters.length > 0) this.#own.trails.noteOnInstance(this.name, 'reset')
+    if (!onlyWriters || this.gate.heldWriters.length > 0) this.#note('reset')
     if (onlyWriters)
       return this.gate.heldWriters.map((stream) => stream.destroy(new Error('ordeal resets the connection'))).length
     return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
@@ -215,10 +215,14 @@ export class Instance {
     for (const entrances of this.#own.entrances) entrances.stall(this.#cuts.size > 0)
   }
 
+  #note(what: Parameters<Trails['noteOnInstance']>[1]): void {
+    this.#own.trails.noteOnInstance(this.name, what, this.gate.isHolding)
+  }
+
   async #afterExit(): Promise<void> {
     const isOwnExit = this.#shouldRun
     if (isOwnExit) this.exits += 1
-    if (isOwnExit) this.#own.trails.noteOnInstance(this.name, 'exited')
+    if (isOwnExit) this.#note('exited')
     this.#cleanedUp = this.#cleanUp().finally(() => this.#own.trails.forgetProcess(this.name))
     await Promise.all([this.#cleanedUp, isOwnExit && sleep(RESTART_MS, this.#signal)])
     // A start while the outputs still fail would end in the next exit, and each exit uses up a delivery of the instance's inputs.

@@ -40,6 +40,8 @@ type KnownInputs = {
 /** Most protocols send a statement, a path or a key as text near the start of a request. */
 const FIRST_TEXT = /[A-Za-z][ -~]{5,}/
 const SEARCHED_BYTES = 512
+/** An instance has left an acknowledged input behind if it has finished another one this much later. */
+const LEFT_BEHIND_MS = 10_000
 
 export class Trails {
   /** The kinds of event that any input has had. The absence of another kind proves nothing, since the relay may be unable to see it. */
@@ -53,6 +55,7 @@ export class Trails {
   readonly #usualDestinations = new Set<string>()
   readonly #inputs: KnownInputs
   readonly #events = new Map<number, InputEvent[]>()
+  readonly #timesMs = new WeakMap<InputEvent, number>()
   /** The inputs that the present process of each instance has had to do with. */
   readonly #touched = new Map<string, Set<number>>()
 
@@ -87,11 +90,18 @@ export class Trails {
     }
   }
 
-  /** Adds a fault or an exit to the trail of each input that the instance may still be working on. */
-  noteOnInstance(instance: string, what: 'reset' | 'terminated' | 'killed' | 'exited'): void {
-    const touched = this.#touched.get(instance) ?? new Set()
+  /** Adds a fault or an exit to the trail of each input that the instance may still be working on. `isHolding` says that a hold is in force there. */
+  noteOnInstance(instance: string, what: 'reset' | 'terminated' | 'killed' | 'exited', isHolding = false): void {
+    const touched = this.#touched.get(instance) ?? new Set<number>()
+    const lastMs = (input: number) => this.#timeOf(this.of(input).findLast((event) => event.instance === instance))
+    const finishedMs = touched
+      .values()
+      .reduce((most, input) => (this.#inputs.isOpen(input) ? most : Math.max(most, lastMs(input))), 0)
+    const has = (input: number, wanted: InputEvent['what']) => this.of(input).some((event) => event.what === wanted)
+    const isLeftBehind = (input: number) =>
+      has(input, 'acknowledged') && !(isHolding && has(input, 'held')) && finishedMs - lastMs(input) > LEFT_BEHIND_MS
     for (const input of touched)
-      if (!this.#inputs.isOpen(input)) touched.delete(input)
+      if (!this.#inputs.isOpen(input) || isLeftBehind(input)) touched.delete(input)
       else if (this.of(input).at(-1)?.what !== what) this.#note(input, { what, instance })
   }
 
@@ -105,7 +115,7 @@ export class Trails {
       if (what === noted) return
       for (const { input, text, follows } of positions)
         this.#note(input, { what, instance, place, ...(text && { text }), ...(follows && { follows }) })
-      if (what === 'failed' && positions.length === 0) this.noteOnInstance(instance, 'reset')
+      if (what === 'failed' && positions.length === 0) this.noteOnInstance(instance, 'reset', true)
       if (what === 'passed' && request.settles !== undefined) this.#settle(instance, request.settles)
       noted = what
     }
@@ -125,12 +135,17 @@ export class Trails {
     }
   }
 
+  #timeOf(event: InputEvent | undefined): number {
+    return (event && this.#timesMs.get(event)) ?? 0
+  }
+
   #positionsOf(input: number, instance: string): Position[] {
     return entryOf(this.positions, `${input} ${instance}`, [])
   }
 
   #note(input: number, event: InputEvent): void {
     this.seen.add(event.what)
+    this.#timesMs.set(event, performance.now())
     entryOf(this.#events, input, []).push(event)
     entryOf(this.#touched, event.instance, new Set()).add(input)
   }

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { DatabaseReader } from '../../../harness/app/database.ts'
 import { Gate } from '../../../harness/app/gate.ts'
 import { aimAt, pointsOf } from '../../../harness/app/points.ts'
@@ -116,3 +116,25 @@ it('a refusal resets only connections that carry outputs and no inputs', async (
   expect(await database(21, 'insert #', 'commit')).toEqual(['reset'])
   expect(trails.of(FIRST + 21).map(({ what }) => what)).toEqual(['failed'])
 })
+
+it.each([
+  [2_000, false, 'killed'],
+  [30_000, false, 'acknowledged'],
+  [30_000, true, 'killed'],
+])(
+  'an instance that finishes another input %i ms after an acknowledgement (a hold is in force: %s) ends the trail with %s',
+  (laterMs, isHolding, last) => {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const namedBy = ({ body }) => [Number(body)]
+    const trails = new Trails({ has: isInput, haveBegun: () => true, isOpen: (id) => id === FIRST, namedBy })
+    const tap = trails.tap('app1', 'brokers')
+    const settles = { how: 'acknowledged', messages: [{ body: FIRST }] }
+    tap.trace({ kind: 'outputs' }, Buffer.from(String(FIRST))).note('held')
+    tap.trace({ kind: 'commits', settles }, Buffer.of()).note('passed')
+    vi.advanceTimersByTime(laterMs)
+    tap.noteDelivery({ body: FIRST + 1 })
+    trails.noteOnInstance('app1', 'killed', isHolding)
+    expect(trails.of(FIRST).at(-1).what).toBe(last)
+  },
+)
