@@ -63,6 +63,10 @@ export function fixedSteps({ app }: RunRecord): readonly TriedStep[] {
   return app?.steps.filter(({ name }) => name !== 'faults') ?? []
 }
 
+function stepsOf({ app, appLosses }: RunRecord): readonly TriedStep[] {
+  return (app ?? appLosses)?.steps ?? []
+}
+
 export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text: string; readonly tone: string } {
   const { outcome, stuckNs, recoveredNs, lost, mistake } = step
   if (outcome === 'not-tried') return { text: 'not tried', tone: 'unknown' }
@@ -144,7 +148,7 @@ function mistakesBehind(
   const worst = worstStep(record, anomaly)
   if (worst === undefined) return new Map()
   if (anomaly !== 'lost-input') return new Map([[anomaly === 'stuck-service' ? 'stuck' : 'not-idempotent', 1]])
-  const causes = [...new Set([worst, ...(record.app?.steps ?? [])])].flatMap(lossCauses)
+  const causes = [...new Set([worst, ...stepsOf(record)])].flatMap(lossCauses)
   const byMistake = [...Map.groupBy(causes, ({ mistake }) => mistake)]
   return new Map(byMistake.map(([mistake, same]) => [mistake, same.flatMap(({ inputs }) => inputs).length]))
 }
@@ -174,13 +178,15 @@ export function aloneOption({ name }: TriedStep): string {
 }
 
 /** Returns the step with the most damage of this anomaly's kind. A step whose mistake is known comes first. */
-export function worstStep({ app }: RunRecord, anomaly: string | undefined): TriedStep | undefined {
+export function worstStep(record: RunRecord, anomaly: string | undefined): TriedStep | undefined {
   const harm = ({ lost, twice, stuckNs }: TriedStep): number => {
     if (anomaly === 'stuck-service') return Number(stuckNs !== undefined)
     return anomaly === 'lost-input' ? lost.length : anomaly === 'duplicate-effect' ? twice.length : 0
   }
-  const harmful = app?.steps.filter((step) => harm(step) > 0).sort((a, b) => harm(b) - harm(a))
-  return harmful?.find(({ mistake }) => mistake !== undefined) ?? harmful?.[0]
+  const harmful = stepsOf(record)
+    .filter((step) => harm(step) > 0)
+    .sort((a, b) => harm(b) - harm(a))
+  return harmful.find(({ mistake }) => mistake !== undefined) ?? harmful[0]
 }
 
 /** Explains an anomaly by its worst step. Returns undefined if no step is to blame for it. */

@@ -32,7 +32,7 @@ const UNREAD: FollowedInstance = {
   expire: async () => [],
 }
 
-type Traffic = Pick<ServiceBroker, 'follow' | 'habits' | 'awaitStored' | 'close'>
+type Traffic = Pick<ServiceBroker, 'follow' | 'habits' | 'awaitStored' | 'deliveryLimit' | 'close'>
 
 type AppParts = Pick<InstanceParts, 'advertising' | 'logs'> & {
   readonly scenario: Scenario

@@ -1,17 +1,23 @@
 /** Gives each step the inputs that it lost or duplicated, and sorts the losses by their causes. */
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { InputEvent, LossCause, TriedStep } from '../core/results/service.ts'
+import type { App } from './app.ts'
+import type { Feed } from './feed.ts'
 import { causeOfLoss } from './mistakes.ts'
-import type { ServiceTest } from './service-test.ts'
 import type { BegunStep } from './steps.ts'
 
 /** A record keeps the first and the last events of a long trail. */
 const KEPT = { first: 6, last: 10 }
 const TEXT_LENGTH = 44
 
-/** `lost` has the inputs whose loss is proven. The inputs up to `afterId` came before the history. */
+type Blamed = { readonly app: App; readonly feed: Feed; readonly forbidsDuplicates: boolean }
+
+/**
+ * `lost` has the inputs whose loss is proven, and the first step gets those that no step was blamed for.
+ * The inputs up to `afterId` came before the history.
+ */
 export function blameSteps(
-  service: ServiceTest,
+  service: Blamed,
   steps: readonly BegunStep[],
   lost: readonly number[],
   afterId: number,
@@ -19,7 +25,7 @@ export function blameSteps(
   const { inputs } = service.feed.ledger
   if (service.app.points.length === 0) service.app.learnPoints()
   return steps.map((step, i) => {
-    const own = lost.filter((id) => inputs.get(id)?.missingSince === i)
+    const own = lost.filter((id) => (inputs.get(id)?.missingSince ?? 0) === i)
     const twice = [...inputs.values()].flatMap(({ id, twiceSince }) => (id > afterId && twiceSince === i ? id : []))
     const points = step.points?.map((point) => ({
       ...withStorableText(point),
@@ -40,18 +46,18 @@ export function blameSteps(
   })
 }
 
-function causesOf(lost: readonly number[], step: BegunStep, { app, broker, feed }: ServiceTest): readonly LossCause[] {
+function causesOf(lost: readonly number[], step: BegunStep, { app, feed }: Blamed): readonly LossCause[] {
   if (lost.length === 0) return []
-  const { trails } = app
+  const { trails, traffic } = app
   const evidence = {
     step: step.name,
-    habits: broker.habits(),
+    habits: traffic?.habits() ?? [],
     seen: trails.seen,
     usualRequests: app.points.filter(({ request }) => request?.follows === false).length,
     endsWithCommit: app.points.some(({ request }) => request?.follows),
     waitsForAnyResult:
       step.points !== undefined && lost.every((id) => step.points?.some((point) => point.lost.includes(id))),
-    deliveryLimit: broker.deliveryLimit?.() ?? Infinity,
+    deliveryLimit: traffic?.deliveryLimit?.() ?? Infinity,
   }
   const partitionOf = (id = 0) => feed.ledger.inputs.get(id)?.partition
   const isOfSpare = (id: number) =>

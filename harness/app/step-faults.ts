@@ -2,11 +2,10 @@
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import { sleep, until } from '../contracts/until.ts'
-import { parseDurationMs } from '../core/duration.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import { listed } from '../core/listed.ts'
 import { placeText, type TriedServicePoint } from '../core/results/service.ts'
-import { APP, type StepName, USUAL_OUTAGE } from '../core/service.ts'
+import { APP, type StepName } from '../core/service.ts'
 import type { App } from './app.ts'
 import type { StepStage } from './step-stage.ts'
 import type { BegunStep } from './steps.ts'
@@ -36,6 +35,7 @@ export type StepTrial = {
   readonly step: BegunStep
   /** The longest time between two commits before the first step, or 0 if none was seen. */
   readonly commitGapMs: number
+  readonly outageMs: number
   readonly notChecked: string[]
   /** Heals the faults so far, and returns whether the service works again. */
   recover(): Promise<boolean>
@@ -138,7 +138,7 @@ async function refuseOutputs(trial: StepTrial): Why {
   if (app.count('outputs') > app.count('separateOutputs'))
     notChecked.push('Some outputs share a connection with the inputs, so ordeal did not let those fail for a while.')
   if (!(await inject(trial, 'refuse-outputs'))) return 'no outputs came that could fail'
-  await sleep(parseDurationMs(app.scenario.settings['outage'] ?? USUAL_OUTAGE) ?? 0, stage.over)
+  await sleep(trial.outageMs, stage.over)
   return undefined
 }
 

@@ -4,8 +4,9 @@ import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
+import { parseDurationMs } from '../core/duration.ts'
 import type { TriedStep } from '../core/results/service.ts'
-import { STEP_TITLES, type StepName } from '../core/service.ts'
+import { STEP_TITLES, type StepName, USUAL_OUTAGE } from '../core/service.ts'
 import type { App } from './app.ts'
 import { STEP_FAULTS } from './step-faults.ts'
 import { asTask, type StepStage } from './step-stage.ts'
@@ -30,6 +31,8 @@ export class StepRunner implements ServiceSteps {
   failure: Doubt | undefined
   /** A text for the status line. */
   doing: string | undefined
+  /** The step `refuse-outputs` lasts this long. */
+  outageMs: number
   readonly #app: App
   readonly #support: ServiceSupport
   readonly #cluster: Pick<AsyncCluster, 'leader'>
@@ -40,6 +43,7 @@ export class StepRunner implements ServiceSteps {
     this.#support = support
     this.#cluster = cluster
     this.#awaitRecovery = awaitRecovery
+    this.outageMs = parseDurationMs(app.scenario.settings['outage'] ?? USUAL_OUTAGE) ?? 0
   }
 
   readonly taskOf: ServiceSteps['taskOf'] = (plan, ...rest) =>
@@ -117,6 +121,7 @@ export class StepRunner implements ServiceSteps {
       stage,
       step,
       commitGapMs,
+      outageMs: this.outageMs,
       notChecked: this.notChecked,
       recover: () => healAndRecover().finally(() => delete step.recoveredNs),
       announce: (detail) => {

@@ -17,7 +17,7 @@ export type ApplicationSupport = {
   /** Returns how many messages each partition has ever got, and the partition to which a producer usually sends a key. */
   partitioning?(topic: string): Promise<{ readonly sizes: readonly number[]; partitionOf(key: Buffer): number }>
   /** Begins to follow the requests of the instances of `app()`. It declares and creates nothing for them. */
-  followApp?(): Pick<ServiceBroker, 'follow' | 'habits' | 'close'>
+  followApp?(): Pick<ServiceBroker, 'follow' | 'habits' | 'deliveryLimit' | 'close'>
   /** A system without `view` may return the bodies of all messages, and leave them in the topic. It rejects unless it has seen them all. */
   readAll?(topic: string): Promise<readonly string[]>
   /** Makes a write that changes none of the user's data. Rejects if the node does not take it, and returns false if ordeal may not write. */

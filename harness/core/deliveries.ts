@@ -118,6 +118,10 @@ export function fatesOf(topic: Topic, final: number, kind: FinalReadOf): Fates {
   return { due, arrivals, results: hasResults ? found : undefined, ...Object.groupBy(due, fateOf) }
 }
 
+export function isProducerAlone({ rules }: Topic): boolean {
+  return !rules.consumer && (!rules.hasOwnRead || rules.finalReadOf === 'broker')
+}
+
 export const IDS_SHOWN = 5
 
 export function idsOf(messages: readonly Seen[]): string {

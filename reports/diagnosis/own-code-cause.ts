@@ -1,7 +1,7 @@
 /** Explains a violation in a test with `cluster()`, and says what to change in the user's code. */
 
 import { finalPhaseStart } from '../../checkers/stats.ts'
-import { fatesOf, type Topic, topicsOf } from '../../harness/core/deliveries.ts'
+import { fatesOf, isProducerAlone, type Topic, topicsOf } from '../../harness/core/deliveries.ts'
 import { finalReadOf } from '../../harness/core/final-read.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
@@ -10,7 +10,7 @@ import type { ServiceMistake } from '../../harness/core/results/service.ts'
 import { instancesOf } from '../../harness/core/service.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
-import { fixOf } from '../service-steps.ts'
+import { fixOf, serviceCause } from '../service-steps.ts'
 
 type Cause = { readonly why: string; readonly next: string; readonly headline?: string }
 type Suspicion = readonly [why: string, ...mistakes: ServiceMistake[]]
@@ -37,6 +37,10 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
   if (!isOwnCode(record.scenario)) return undefined
   const topic = topicsOf(history).find((each) => each.key === key)
   if (topic === undefined || (name !== 'lost-message' && name !== 'duplicate-message')) return USUAL[name]
+  const { appLosses } = record
+  const isExplained =
+    name === 'lost-message' && appLosses?.key === key && appLosses?.steps.some(({ mistake }) => mistake)
+  if (isExplained) return serviceCause(record, 'lost-input')
   const [why, ...mistakes] = name === 'lost-message' ? causeOfLoss(record, history, topic) : causeOfDuplicate(topic)
   return { why, next: mistakes.map((mistake) => fixOf(mistake, record)).join(' ') }
 }
@@ -77,8 +81,4 @@ function causeOfDuplicate(topic: Topic): Suspicion {
         'A message comes again if its acknowledgement is lost, or its send is repeated. This points to a consumer that is not idempotent.',
         'not-idempotent',
       ]
-}
-
-function isProducerAlone({ rules }: Topic): boolean {
-  return !rules.consumer && (!rules.hasOwnRead || rules.finalReadOf === 'broker')
 }

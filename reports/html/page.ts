@@ -114,7 +114,7 @@ function stylesOf(record: RunRecord, sources: readonly PlanSource[]): readonly M
     STYLE,
     CHART_STYLE,
     LIFE_STYLE,
-    ...(record.app === undefined ? [] : [INPUT_STORY_STYLE]),
+    ...((record.app ?? record.appLosses) === undefined ? [] : [INPUT_STORY_STYLE]),
     ...(record.results.some(({ checker }) => checker === 'isolation') ? [TRANSACTION_STYLE] : []),
     ...(hasInside(record) ? [RAFT_STYLE, INSIDE_STYLE] : []),
     ...(record.steps === undefined ? [] : [PLAN_STYLE]),

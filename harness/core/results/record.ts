@@ -26,7 +26,7 @@ import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
 import type { LogPointsRecord } from './log-points.ts'
 import type { RiskTrials, RiskWarnings } from './risks.ts'
-import type { ServiceRecord } from './service.ts'
+import type { AppLosses, ServiceRecord } from './service.ts'
 import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { RunTimings } from './timings.ts'
 
@@ -113,6 +113,8 @@ export type RunRecord = {
   readonly logPoints?: LogPointsRecord
   /** What became of the user's service, in a run with `--app`. */
   readonly app?: ServiceRecord
+  /** Why the instances of `app()` lost messages, in a test with `cluster()`. */
+  readonly appLosses?: AppLosses
   /** The outages and the successes over the whole run. It is absent for elections, and in the records of earlier releases. */
   readonly service?: OutageSummary
   /** When a connected majority was alive. It is absent for the cases of campaigns, and in the records of earlier releases. */
@@ -232,6 +234,7 @@ export const CIRCUMSTANCES = [
   'crashPoints',
   'logPoints',
   'app',
+  'appLosses',
 ] as const
 
 export type RunCircumstances = Pick<RunRecord, (typeof CIRCUMSTANCES)[number]> & {

@@ -117,6 +117,9 @@ export type TriedStep = Damage & {
   readonly points?: readonly TriedServicePoint[]
 }
 
+/** In a test with `cluster()`, these are the losses of the recorder with this key. The step 'faults' has those that no other step caused. */
+export type AppLosses = { readonly key: string; readonly steps: readonly TriedStep[] }
+
 export type ServiceRecord = {
   /** The inputs of the phase without faults. It precedes the history, so the totals do not count them. */
   readonly calm: { readonly inputs: number; readonly handled: number }

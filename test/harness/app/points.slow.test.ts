@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, it } from 'vitest'
@@ -49,8 +49,22 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
     expect({ verdict, steps: app.steps }).toMatchObject({ verdict: 'valid', steps: [{ outcome: 'reached' }] })
   })
 
-  it("loses messages under during('service-steps') too, if it marks them first", async ({ expect }) => {
-    const { results } = await tested(underCluster, 'marks-first', 'kill-before-output')
-    expect(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain('lost-message')
-  })
+  it.for([
+    ['marks-first', 'kill-before-output', 'skips-unfinished', 'takes an input for done'],
+    ['gives-up', 'refuse-outputs', 'ignored-error', 'although storing its result has failed'],
+  ])(
+    "that %s gets its cause under during('service-steps:%s') too",
+    async ([style, steps, mistake, words], { expect }) => {
+      const out = mkdtempSync(join(folder, 'out-'))
+      const during = { faultTime: '2s' }
+      const { appLosses, error } = await underCluster(style, { steps, out, during, database: await toyDatabase(out) })
+      const step = appLosses.steps.find(({ name }) => name === steps)
+      expect(step.causes[0].mistake).toBe(mistake)
+      expect(error.replace(/\s+/g, ' ')).toContain(words)
+      expect(readFileSync(join(out, 'latest', 'report.html'), 'utf8')).toContain(
+        `input ${step.causes[0].inputs[0]}, which`,
+      )
+      if (steps === 'refuse-outputs') expect(step.recoveredNs - step.beganNs).toBeLessThan(15e9)
+    },
+  )
 })

@@ -49,10 +49,19 @@ export async function underApp(style, { steps, out, duplicates = 'allowed', data
   return record
 }
 
-/** `before` runs between the start of the feed and the steps. */
+/** `before` runs between the start of the feed and the steps. The record gets the message of a failed check as `error`. */
 export async function underCluster(
   style,
-  { steps, out, duplicates = 'allowed', database = undefined, before = undefined, within = '2s', ...options },
+  {
+    steps,
+    out,
+    duplicates = 'allowed',
+    database = undefined,
+    before = undefined,
+    during = {},
+    within = '2s',
+    ...options
+  },
 ) {
   const { system, ...functions } = await toyCluster()
   await using toy = await cluster(system, { nodes: 1, out, onMessage() {}, ...options })
@@ -60,7 +69,10 @@ export async function underCluster(
   const rows = database && { finalRead: () => readFileSync(database.rows, 'utf8').match(/\d+/g) ?? [] }
   toy.messages('orders', { ...functions, ...rows, rate: 40, duplicates })
   if (before) await before(toy)
-  await toy.during(`service-steps:${steps}`)
-  await toy.check({ within }).catch(() => {})
-  return JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8'))
+  await toy.during(`service-steps:${steps}`, undefined, during)
+  const error = await toy.check({ within }).then(
+    () => undefined,
+    ({ message }) => message,
+  )
+  return { ...JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8')), error }
 }
