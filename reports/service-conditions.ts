@@ -6,7 +6,7 @@ import type { Row } from './labelled-rows.ts'
 
 export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
   if (app === undefined) return []
-  const { calm, steps, exits, shortened, quietMs, patienceMs } = app
+  const { calm, steps, exits, shortened, quietMs, patienceMs, outboxWaitMs } = app
   const overtaking = steps.reduce((sum, step) => sum + step.overtaking, 0)
   const timeouts = [
     shortened.length > 0 &&
@@ -26,7 +26,10 @@ export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
         'That is fair, because the broker too may store an acknowledgement and lose a publish that it has not confirmed.',
     waited:
       steps.some(({ lost }) => lost.length > 0) &&
-      `Nothing had moved for ${seconds(quietMs * 1e6, 1)} when ordeal ended the service. If results can come later, as from an outbox, give --set quiet=TIME.`,
+      (outboxWaitMs === undefined
+        ? 'Nothing'
+        : 'Every instance had restarted, later inputs had had their results, and nothing') +
+        ` had moved for ${seconds((outboxWaitMs ?? quietMs) * 1e6, 1)} when ordeal ended the service. If results can come later, as from an outbox, give --set quiet=TIME.`,
     patience:
       steps.some(({ stuckNs }) => stuckNs !== undefined) &&
       `The service counted as stuck after ${formatDurationMs(patienceMs)}. If it can take longer to recover, give --recovery-time.`,

@@ -9,10 +9,12 @@ import {
   type TriedStep,
 } from '../harness/core/results/service.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
-import { SERVICE_STEPS, type StepName } from '../harness/core/service.ts'
+import { HALVES, requestOf, SERVICE_STEPS, type StepName } from '../harness/core/service.ts'
 import { damageText } from './crash-points.ts'
 import { capitalized, count, counted } from './format.ts'
 import { amountText } from './total-sentences.ts'
+
+const OUTBOX = "Store the event in the row's transaction, and publish it from there (an outbox)."
 
 /** Each cause continues "a service that". A broker's own fix replaces the general one. */
 const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string, fix?: string] } = {
@@ -38,6 +40,19 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   ],
   'starts-at-latest': ['starts at the end of a partition that has no commit yet', 'Start at the oldest input.'],
   stuck: ['keeps running after a fault, but no longer does its work', 'Subscribe again after an error, or exit.'],
+  'dual-write': [
+    'writes its results, such as a row and its event, in separate steps, of which a later one can fail',
+    OUTBOX,
+  ],
+  'publishes-first': ['publishes an event although its row is not committed', OUTBOX],
+  'early-answer': [
+    'answers a request with a success although its results are not yet stored',
+    `${OUTBOX} Keep it there until the broker has confirmed it, and send it again after a restart.`,
+  ],
+  'clears-outbox-early': [
+    'takes an event out of its outbox although the broker does not have it',
+    'Delete or mark an event in the outbox only after the broker has confirmed it.',
+  ],
   'unsafe-send': ['does not wait until its messages are stored', "Wait for the server's acknowledgement of each send."],
   'repeated-send': ['sends a message twice', 'Allow duplicates here, and let the consumer skip the ids that it knows.'],
   'not-idempotent': [
@@ -46,6 +61,13 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   ],
 }
 const USUAL_FIX = 'Commit or acknowledge an input only after its result is stored.'
+/** These take the place of a consumer's fixes if the inputs are requests. */
+const OF_PRODUCER = {
+  stuck:
+    'After a lost connection or a failed send, connect again or replace the producer, or exit so that the service is restarted.',
+  usual:
+    'Every event must reach an outbox with its row, be sent again after a failure or a restart, and stay until the broker has confirmed it.',
+}
 
 const NO_CAUSE = 'no known cause'
 
@@ -78,12 +100,31 @@ export function stepOutcome(step: TriedStep, record: RunRecord): { readonly text
   const parts = [
     stuckNs !== undefined && 'stuck',
     isClear && lost.length === 0 && 'none lost',
-    damageText(step),
+    lossText(lost, record),
+    damageText({ ...step, lost: [] }),
     doubt,
     outcome === 'nothing-to-hold' && 'nothing to hold',
   ]
   const tone = lost.length > 0 || mistake !== undefined ? 'invalid' : isClear ? 'valid' : 'unknown'
   return { text: parts.filter(Boolean).join(', ') || 'reached', tone }
+}
+
+/** An input that was never acknowledged cannot be lost, but it can be half done. */
+export function isHalfDone(input: number | undefined, record: RunRecord): boolean {
+  return stepsOf(record).some(({ halfDone }) => halfDone?.includes(input ?? 0))
+}
+
+function lossText(inputs: readonly number[], record: RunRecord): string {
+  const half = inputs.filter((id) => isHalfDone(id, record)).length
+  const parts = [inputs.length > half && `${count(inputs.length - half)} lost`, half > 0 && `${count(half)} half done`]
+  return parts.filter(Boolean).join(', ')
+}
+
+/** Returns those of a step's `lost` inputs that belong to this anomaly. */
+function harmedBy(anomaly: string | undefined, inputs: readonly number[], record: RunRecord): readonly number[] {
+  if (anomaly === 'lost-input') return inputs.filter((id) => !isHalfDone(id, record))
+  const half = record.app?.halves?.find(({ name }) => name === anomaly)
+  return inputs.filter((id) => half?.inputs.includes(id))
 }
 
 /** Returns a text such as 'request 2 of 3 to localhost:5432'. */
@@ -103,7 +144,7 @@ export function pointTitle(point: ServicePoint): string {
 }
 
 export function pointOutcome({ outcome, lost }: TriedServicePoint, record: RunRecord): ReturnType<typeof stepOutcome> {
-  if (lost.length > 0) return { text: `${count(lost.length)} lost`, tone: 'invalid' }
+  if (lost.length > 0) return { text: lossText(lost, record), tone: 'invalid' }
   const isClear = outcome === 'reached' && totalsOf(record).lost?.isExact === true
   return isClear ? { text: 'none lost', tone: 'valid' } : { text: outcome.replace('-', ' '), tone: 'unknown' }
 }
@@ -117,7 +158,8 @@ export function lossCauses({ causes, lost, mistake }: TriedStep): readonly LossC
 /** Returns a text such as 'ignored-error (10), no known cause (2)'. It is empty if the step did no forbidden damage. */
 export function causesText(step: TriedStep): string {
   const causes = lossCauses(step)
-  if (causes.length === 0) return step.mistake === 'not-idempotent' ? step.mistake : ''
+  if (causes.length === 0)
+    return step.mistake === 'not-idempotent' || step.mistake === 'repeated-send' ? step.mistake : ''
   const amount = ({ length }: readonly number[]) => (causes.length === 1 ? '' : ` (${count(length)})`)
   return causes.map(({ mistake = NO_CAUSE, inputs }) => mistake + amount(inputs)).join(', ')
 }
@@ -147,8 +189,12 @@ function mistakesBehind(
 ): ReadonlyMap<ServiceMistake | undefined, number> {
   const worst = worstStep(record, anomaly)
   if (worst === undefined) return new Map()
-  if (anomaly !== 'lost-input') return new Map([[anomaly === 'stuck-service' ? 'stuck' : 'not-idempotent', 1]])
-  const causes = [...new Set([worst, ...stepsOf(record)])].flatMap(lossCauses)
+  if (anomaly === 'stuck-service') return new Map([['stuck', 1]])
+  if (anomaly === 'duplicate-effect') return new Map([[takesRequests(record) ? 'repeated-send' : 'not-idempotent', 1]])
+  const causes = [...new Set([worst, ...stepsOf(record)])]
+    .flatMap(lossCauses)
+    .map((cause) => ({ ...cause, inputs: harmedBy(anomaly, cause.inputs, record) }))
+    .filter(({ inputs }) => inputs.length > 0)
   const byMistake = [...Map.groupBy(causes, ({ mistake }) => mistake)]
   return new Map(byMistake.map(([mistake, same]) => [mistake, same.flatMap(({ inputs }) => inputs).length]))
 }
@@ -169,8 +215,15 @@ function causesSentence(counts: ReturnType<typeof mistakesBehind>): string {
   return `The run's losses differ: ${parts.join('; ')}.`
 }
 
-export function fixOf(mistake: ServiceMistake, { declared }: RunRecord): string {
-  return declared?.serviceFixes?.[mistake] ?? MISTAKES[mistake][1] ?? USUAL_FIX
+function takesRequests({ scenario }: RunRecord): boolean {
+  return requestOf(scenario.from) !== undefined
+}
+
+export function fixOf(mistake: ServiceMistake, record: RunRecord): string {
+  if (mistake === 'stuck' && takesRequests(record)) return OF_PRODUCER.stuck
+  // No setting of the producer keeps an outbox from sending an event again after a crash.
+  if (mistake === 'repeated-send' && takesRequests(record)) return MISTAKES[mistake][1] ?? USUAL_FIX
+  return record.declared?.serviceFixes?.[mistake] ?? MISTAKES[mistake][1] ?? USUAL_FIX
 }
 
 export function aloneOption({ name }: TriedStep): string {
@@ -181,7 +234,7 @@ export function aloneOption({ name }: TriedStep): string {
 export function worstStep(record: RunRecord, anomaly: string | undefined): TriedStep | undefined {
   const harm = ({ lost, twice, stuckNs }: TriedStep): number => {
     if (anomaly === 'stuck-service') return Number(stuckNs !== undefined)
-    return anomaly === 'lost-input' ? lost.length : anomaly === 'duplicate-effect' ? twice.length : 0
+    return (anomaly === 'duplicate-effect' ? twice : harmedBy(anomaly, lost, record)).length
   }
   const harmful = stepsOf(record)
     .filter((step) => harm(step) > 0)
@@ -197,7 +250,8 @@ export function serviceCause(
   const step = worstStep(record, anomaly)
   if (step === undefined) return undefined
   const mistakes = mistakesBehind(record, anomaly)
-  const fixes = new Set([...mistakes.keys()].flatMap((mistake) => (mistake ? fixOf(mistake, record) : [])))
+  const all = [...new Set([...mistakes.keys()].flatMap((mistake) => (mistake ? fixOf(mistake, record) : [])))]
+  const fixes = all.filter((fix) => !all.some((other) => other !== fix && other.startsWith(fix)))
   const why = [
     step.name !== 'faults' && `${occasionOf(step)} (${stepOutcome(step, record).text}).`,
     anomaly === 'stuck-service' && 'New inputs gave results again only after ordeal had restarted the instances.',
@@ -207,8 +261,8 @@ export function serviceCause(
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
-      : `Look for input ${step.lost[0]} in the instances' logs. ${USUAL_FIX}`
-  return { why: why.filter(Boolean).join(' '), next: [...fixes].join(' ') || search }
+      : `Look for input ${step.lost[0]} in the instances' logs. ${takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX}`
+  return { why: why.filter(Boolean).join(' '), next: fixes.join(' ') || search }
 }
 
 function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {
@@ -222,6 +276,11 @@ function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {
 
 /** Returns a headline such as '44 of 670 inputs from orders were lost'. */
 export function serviceHeadline(record: RunRecord, anomaly: string): string | undefined {
+  const half = record.app?.halves?.find(({ name }) => name === anomaly)
+  if (half !== undefined) {
+    const { length } = half.inputs
+    return `${count(length)} of ${counted(half.of, 'input')} from ${record.scenario.from} ${length === 1 ? 'has' : 'have'} ${HALVES[half.name]}`
+  }
   const { acknowledged, lost, duplicated } = totalsOf(record)
   const harmed = anomaly === 'lost-input' ? lost : anomaly === 'duplicate-effect' ? duplicated : undefined
   if (record.app === undefined || !acknowledged || !harmed?.count) return undefined

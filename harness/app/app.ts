@@ -92,8 +92,16 @@ export class App {
     return this.instances.reduce((sum, { gate }) => sum + gate.counts[name], 0)
   }
 
+  get hasOnlyRows(): boolean {
+    return this.scenario.results !== undefined && this.scenario.to === undefined
+  }
+
+  get takesRequests(): boolean {
+    return this.feeds.some(({ inputs }) => inputs.areRequests)
+  }
+
   get areResultsRelayed(): boolean {
-    return this.count(this.scenario.results === undefined ? 'outputs' : 'toDatabases') > 0
+    return this.count(this.hasOnlyRows ? 'toDatabases' : 'outputs') > 0
   }
 
   learnPoints(): void {
@@ -147,7 +155,7 @@ export class App {
 
   /** Waits for a consumer's first commit. One that comes well after the first result shows a timer, which a hold must outlast. */
   async awaitFirstCommit(wait: Wait): Promise<void> {
-    if (this.isAutoAcking || this.count('consume') === 0) return
+    if (this.takesRequests || this.isAutoAcking || this.count('consume') === 0) return
     if (!(await until(wait, () => this.count('commits') > 0))) return
     const firstMs = (kind: 'consume' | 'commits') =>
       Math.min(...this.instances.map(({ gate }) => gate.firstMs[kind] ?? Infinity))

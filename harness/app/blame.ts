@@ -1,16 +1,23 @@
 /** Gives each step the inputs that it lost or duplicated, and sorts the losses by their causes. */
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { InputEvent, LossCause, TriedStep } from '../core/results/service.ts'
+import { outputsOf, ROWS } from '../core/service.ts'
 import type { App } from './app.ts'
 import type { Feed } from './feed.ts'
-import { causeOfLoss } from './mistakes.ts'
+import { causeInProducer, causeOfLoss } from './mistakes.ts'
 import type { BegunStep } from './steps.ts'
 
 /** A record keeps the first and the last events of a long trail. */
 const KEPT = { first: 6, last: 10 }
 const TEXT_LENGTH = 44
 
-type Blamed = { readonly app: App; readonly feed: Feed; readonly forbidsDuplicates: boolean }
+/** A producer takes its inputs as requests, and not from a broker. */
+type Blamed = {
+  readonly app: App
+  readonly feed: Feed
+  readonly forbidsDuplicates: boolean
+  readonly isProducer: boolean
+}
 
 /**
  * `lost` has the inputs whose loss is proven, and the first step gets those that no step was blamed for.
@@ -32,8 +39,8 @@ export function blameSteps(
       lost: own.filter((id) => point.lost.includes(id)),
     }))
     const causes = causesOf(own, step, service)
-    const ofOthers =
-      step.stuckNs === undefined ? service.forbidsDuplicates && twice.length > 0 && 'not-idempotent' : 'stuck'
+    const repeats = service.isProducer ? 'repeated-send' : 'not-idempotent'
+    const ofOthers = step.stuckNs === undefined ? service.forbidsDuplicates && twice.length > 0 && repeats : 'stuck'
     const mistake = causes.find((cause) => cause.mistake)?.mistake ?? (own.length === 0 && ofOthers)
     return {
       ...step,
@@ -46,7 +53,7 @@ export function blameSteps(
   })
 }
 
-function causesOf(lost: readonly number[], step: BegunStep, { app, feed }: Blamed): readonly LossCause[] {
+function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProducer }: Blamed): readonly LossCause[] {
   if (lost.length === 0) return []
   const { trails, traffic } = app
   const evidence = {
@@ -62,7 +69,19 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed }: Blame
   const partitionOf = (id = 0) => feed.ledger.inputs.get(id)?.partition
   const isOfSpare = (id: number) =>
     trails.seen.has('delivered') ? partitionOf(id) === partitionOf(feed.firstOfSpare) : id === feed.firstOfSpare
-  const byCause = Map.groupBy(lost, (id) => causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id) }))
+  const outboxRequests = isProducer ? trails.outboxRequests([...new Set(feed.ledger.shown)]) : undefined
+  const ofProducer = (id: number) => ({
+    ...evidence,
+    outboxRequests,
+    events: Math.max(1, outputsOf(app.scenario).length),
+    isAccepted: feed.ledger.inputs.get(id)?.isAccepted === true,
+    lacksRow: feed.ledger.inputs.get(id)?.lacks?.includes(ROWS) === true,
+  })
+  const byCause = Map.groupBy(lost, (id) =>
+    isProducer
+      ? causeInProducer(trails.of(id), ofProducer(id))
+      : causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id) }),
+  )
   return [...byCause]
     .map(([mistake, inputs]) => ({ ...(mistake && { mistake }), inputs, trail: shortened(trails.of(inputs[0] ?? 0)) }))
     .sort((a, b) => b.inputs.length - a.inputs.length)

@@ -7,7 +7,11 @@ import { UsageError } from '../core/errors.ts'
 import { USUAL_EFFECT_RULES } from '../core/eventually.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
 import type { ServiceRecord } from '../core/results/service.ts'
-import { relayedBy } from './commands.ts'
+import { LOOPBACK } from '../core/server-address.ts'
+import { mayHaveOutbox } from '../core/service.ts'
+import { patienceWith } from '../runtime/readiness.ts'
+import { FOR_CONTAINERS, relayedBy, startsUnmarkedContainer } from './commands.ts'
+import { lackingText } from './halves.ts'
 import { EXITS_MAX } from './instance.ts'
 import { SLOWEST_COMMIT_MS } from './ports.ts'
 import { consumersOf, type ServiceTest } from './service-test.ts'
@@ -17,7 +21,15 @@ import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, whyNotObserve
 const START_MS = 60_000
 /** A service that consumes in a way that ordeal cannot follow gets this long to begin in another way as well. */
 const OTHER_WAY_MS = 10_000
+/** A service that has just begun to listen may answer with errors for this long. */
+const WARM_UP_MS = 10_000
+/** Without faults, an event that an outbox may have gets at least this long. */
+const POLL_MS = 30_000
+/** If a greater share of the events does not follow directly on its input, a poller may be sending them. */
+const APART_SHARE = 0.1
 const CALM = { inputs: 40, rate: 20, countEveryMs: 25 }
+
+const ALL_RESULTS = 'Name only results that every input has, and let each of them have the id'
 
 /** `resultsEach` is the least number of results that an input had. */
 export type Calm = ServiceRecord['calm'] & { readonly resultsEach: number; readonly doubt?: Doubt }
@@ -30,7 +42,8 @@ export async function runCalmPhase(service: ServiceTest, onWait: (what: string) 
   failOnExits(service, over.signal).catch(() => {}) // It rejects when the phase is over.
   try {
     onWait('waiting for the service to connect')
-    await startInstances(service)
+    await (app.takesRequests ? startListeners : startInstances)(service)
+    failOnErrors(service, over.signal).catch(() => {})
     onWait('waiting for the first results of the service')
     const doubt = await awaitFirstResults(service)
     if (doubt !== undefined)
@@ -65,6 +78,40 @@ async function failOnExits(service: ServiceTest, signal: AbortSignal): Promise<v
   app.fail(refusal(service, `${exiting?.name} exited ${EXITS_MAX} times before the first fault`, hint))
 }
 
+async function failOnErrors(service: ServiceTest, signal: AbortSignal): Promise<void> {
+  const { app, feed, inputs } = service
+  const { requests } = inputs
+  if (requests === undefined) return
+  const { recoveryMs = 2 * WARM_UP_MS, from } = app.scenario
+  const works = () => feed.ledger.inputs.values().some(({ isAccepted }) => isAccepted)
+  const isOver = () => performance.now() - (requests.error?.sinceMs ?? Infinity) > recoveryMs / 2
+  await until({ withinMs: Infinity, signal }, () => works() || isOver())
+  const hint =
+    'Check the path, and the body and the headers in --message. If the service is only slow to warm up, give --recovery-time 2m.'
+  if (!works()) app.fail(refusal(service, `the service answered ${from} with ${requests.error?.text}`, hint))
+}
+
+/** As with servers, the wait goes on while the logs show progress. */
+async function startListeners(service: ServiceTest): Promise<void> {
+  const { app, signal } = service
+  const { instances, scenario } = app
+  const patience = patienceWith(
+    instances.map(({ name }) => ({ name, address: LOOPBACK })),
+    { lastLines: async ({ name }) => app.named(name)?.server.lastLines() ?? [] },
+    { deadlineMs: scenario.recoveryMs ?? START_MS },
+  )
+  await Promise.all(instances.map((each) => each.start()))
+  const deaf = () => instances.find(({ listens }) => !listens)
+  await until({ withinMs: Infinity, signal }, async () => deaf() === undefined || (await patience.leftMs()) <= 0)
+  service.start = { consumers: instances.length, timeMs: patience.waitedMs }
+  if (deaf() === undefined) return
+  throw refusal(
+    service,
+    `within ${formatDurationMs(Math.round(patience.allowedMs))}, ${deaf()?.name} did not listen on its {port}`,
+    `It must take plain HTTP on ${LOOPBACK}. If it is only slow, give --recovery-time 10m.`,
+  )
+}
+
 async function startInstances(service: ServiceTest): Promise<void> {
   const { app, signal } = service
   const { instances } = app
@@ -93,7 +140,7 @@ function refusal(service: ServiceTest, what: string, hint: string): UsageError {
   return new UsageError(
     'APP_NOT_STARTED',
     [what, ...(lastLinesOf(service.app.instances).log?.lines ?? [])].join('\n  '),
-    { hint },
+    { hint: startsUnmarkedContainer(service.app.scenario.app) ? `${hint} ${FOR_CONTAINERS}` : hint },
   )
 }
 
@@ -112,6 +159,12 @@ async function awaitFirstResults(service: ServiceTest): Promise<Doubt | undefine
   })
   if (outcome === 'not observed')
     return doubt(whyNotObserved(service), 'Check --from, and the option from which the results come')
+  const lacking = lackingText(ledger, 0)
+  if (lacking !== undefined) return doubt(lacking, ALL_RESULTS)
+  if (app.takesRequests && feed.sendProblem !== undefined)
+    return doubt(`requests failed (${feed.sendProblem})`, "Look for the cause in the instances' logs")
+  if (ledger.shown.length > 0 && app.takesRequests)
+    return doubt('the requests to one instance had no results', "Look for the cause in the instances' logs")
   if (ledger.shown.length > 0)
     return doubt('the inputs of some partitions had no results', 'Let the service consume all partitions')
   if (inputs.nameless !== undefined)
@@ -138,16 +191,28 @@ export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
   await until({ withinMs: Infinity, everyMs: CALM.countEveryMs, signal }, () => ledger.inputs.size >= goal)
   feed.rate = 0
   const sent = () => [...ledger.inputs.values()].filter(({ id }) => id > afterId)
-  await awaitQuiet(service, () => sent().every(({ results }) => results > 0))
+  const mayBePolled = mayHaveOutbox(app.scenario) && app.scenario.settings['quiet'] === 'auto'
+  const isDone = () =>
+    app.takesRequests
+      ? feed.isUpToDate && ledger.missingBetween(afterId).length === 0
+      : sent().every(({ results }) => results > 0)
+  await awaitQuiet(service, isDone, Math.max(app.quietMs, mayBePolled ? POLL_MS : 0))
   adaptQuietTime(service)
-  const counts = sent().flatMap(({ isAccepted, results }) => (isAccepted || results > 0 ? results : []))
+  const counts = sent().flatMap(({ isAccepted, results, lacks }) => (isAccepted || results > 0 || lacks ? results : []))
+  const apart = sent().filter(({ id, results }) => results > 0 && !app.trails.isPublishedAtOnce(id))
+  service.comesApart = apart.length > APART_SHARE * counts.length
   if (counts.length === 0) {
-    const sentence = `without any fault, the broker accepted none of ${sent().length} inputs (${feed.sendProblem ?? 'it did not answer'})`
+    const taker = app.takesRequests ? 'service' : 'broker'
+    const sentence = `without any fault, the ${taker} accepted none of ${sent().length} inputs (${feed.sendProblem ?? 'it did not answer'})`
     return {
       inputs: 0,
       handled: 0,
       resultsEach: 0,
-      doubt: because('no-success', sentence, "Look for the cause in the brokers' logs"),
+      doubt: because(
+        'no-success',
+        sentence,
+        `Look for the cause in the ${app.takesRequests ? 'instances' : 'brokers'}' logs`,
+      ),
     }
   }
   const calm = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
@@ -161,6 +226,9 @@ export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
       },
     )
   if (calm.handled === calm.inputs) return calm
+  const lacking = lackingText(ledger, afterId)
+  if (lacking !== undefined)
+    return { ...calm, doubt: because('no-results', `without any fault, ${lacking}`, ALL_RESULTS) }
   const sentence = `without any fault, ${calm.inputs - calm.handled} of ${calm.inputs} inputs had no result`
   return { ...calm, doubt: because('no-results', sentence) }
 }

@@ -10,6 +10,14 @@ import { runCommand } from '../runtime/host/command.ts'
 const PLACEHOLDER = /(?<!\$)\{([a-z-]+(?::[^{}\s]*)?)\}/g
 const DEADLINE_MS = 30_000
 
+/** A container is no child of its command, so ordeal finds its processes only by this variable. */
+export const FOR_CONTAINERS =
+  'A container needs `docker run --rm --network host -e ORDEAL_INSTANCE`, or it may remain after the run.'
+
+export function startsUnmarkedContainer(command = ''): boolean {
+  return /\b(docker|podman)( container)? run\b/.test(command) && !command.includes('ORDEAL_INSTANCE')
+}
+
 export function placeholdersIn(command: string): readonly string[] {
   return [...restoreSecrets(command, process.env).matchAll(PLACEHOLDER)].map(([, name = '']) => name)
 }

@@ -5,12 +5,14 @@ import { formatDurationMs } from '../core/duration.ts'
 import { effectRulesOf } from '../core/eventually.ts'
 import type { History } from '../core/history/history.ts'
 import { listed } from '../core/listed.ts'
-import type { ServiceRecord, TriedStep } from '../core/results/service.ts'
+import type { HalfDone, ServiceRecord, TriedStep } from '../core/results/service.ts'
 import { APP } from '../core/service.ts'
 import { type Anomaly, concluded } from '../core/verdict.ts'
 import type { Observed } from '../observers/run-observer.ts'
 import { blameSteps } from './blame.ts'
 import type { Calm } from './calm-phase.ts'
+import { FOR_CONTAINERS } from './commands.ts'
+import { halfAnomaly, halvesOf } from './halves.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import type { ServiceTest } from './service-test.ts'
@@ -25,35 +27,50 @@ export type Tested = {
 }
 
 export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
-  const { service, calm, steps } = tested
-  const { broker, patienceMs } = service
-  const { instances, quietMs } = service.app
+  const { service, calm, steps, load } = tested
+  const { broker, patienceMs, outboxWaitMs, feed } = service
+  const { instances, quietMs, scenario } = service.app
+  const halves = halvesOf(feed.ledger, load.afterId, load.leftovers, scenario.results !== undefined)
   const app: ServiceRecord = {
     calm: { inputs: calm.inputs, handled: calm.handled },
-    steps: stepsWithDamage(tested, history),
+    steps: stepsWithDamage(tested, history, halves),
     habits: broker.habits(),
     exits: instances.reduce((sum, { exits }) => sum + exits, 0),
     shortened: [...new Set(instances.flatMap(({ shortened }) => [...shortened]))],
     quietMs,
     patienceMs,
+    ...(halves.length > 0 && { halves }),
+    ...(outboxWaitMs !== undefined && { outboxWaitMs }),
   }
   const stuckNs = app.steps.find((step) => step.stuckNs !== undefined)?.stuckNs
-  const anomalies = stuckNs === undefined ? [] : [stuck(stuckNs, patienceMs)]
+  const anomalies = [
+    ...halves.map((each) => halfAnomaly(each, feed.ledger)),
+    ...(stuckNs === undefined ? [] : [stuck(stuckNs, patienceMs)]),
+  ]
   const doubts =
     calm.doubt === undefined ? [...setupDoubts(service), ...steps.doubts] : [withPlaces(calm.doubt, tested)]
   return {
     fields: { app },
-    warnings: calm.doubt === undefined ? warningsOf(tested, app) : [],
+    warnings: calm.doubt === undefined ? warningsOf(tested, app) : outlivedWarning(tested),
     notChecked: calm.doubt === undefined ? notCheckedIn(tested) : [],
     causes: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
   }
 }
 
-function stepsWithDamage({ service, steps, load }: Tested, history: History): readonly TriedStep[] {
+function stepsWithDamage(
+  { service, steps, load }: Tested,
+  history: History,
+  halves: readonly HalfDone[],
+): readonly TriedStep[] {
   service.feed.ledger.blame(steps.lastIndex, Infinity)
   const damaged = damagedInputs(history, { effects: effectRulesOf(service.app.scenario.settings, true) })
   const lost = damaged.flatMap(({ kind, number }) => (kind === 'lost' ? number : []))
-  return blameSteps(service, steps.tried, lost, load.afterId)
+  const halfDone = new Set(halves.flatMap(({ inputs }) => inputs)).difference(new Set(lost))
+  const blamed = { ...service, isProducer: service.app.takesRequests }
+  return blameSteps(blamed, steps.tried, [...lost, ...halfDone], load.afterId).map((step) => {
+    const own = step.lost.filter((id) => halfDone.has(id))
+    return own.length === 0 ? step : { ...step, halfDone: own }
+  })
 }
 
 function stuck(stuckNs: number, patienceMs: number): Anomaly {
@@ -98,9 +115,16 @@ function warningsOf(tested: Tested, { steps }: ServiceRecord): readonly string[]
       'The service takes a result for stored when only the leader has it. A failover can then lose results, which the steps do not force.',
     app.instances.some(({ ignoredSigterm }) => ignoredSigterm) &&
       `The service still ran ${GRACE_MS / 1000} s after SIGTERM, so ordeal killed it.`,
-    app.instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand) &&
-      'The service outlived its command, and may still run. Start it directly, and not through a daemon as `docker run` does.',
+    ...outlivedWarning(tested),
   ].filter((warning) => warning !== false)
+}
+
+function outlivedWarning({ service }: Tested): readonly string[] {
+  return service.app.instances.some(({ hasOutlivedCommand }) => hasOutlivedCommand)
+    ? [
+        `The service outlived its command, and may still run. Start it directly, and not through a daemon. ${FOR_CONTAINERS}`,
+      ]
+    : []
 }
 
 function notCheckedIn({ service, calm, steps }: Tested): readonly string[] {
@@ -108,7 +132,15 @@ function notCheckedIn({ service, calm, steps }: Tested): readonly string[] {
   return [
     !app.areResultsRelayed &&
       'The results did not pass through ordeal, so no step could hold them, and an early commit may have gone unnoticed.',
+    app.scenario.results !== undefined &&
+      !app.hasOnlyRows &&
+      app.count('toDatabases') === 0 &&
+      'The rows did not pass through ordeal, so an event that is published before its commit may have gone unnoticed. Give the database as {relay:HOST:PORT}.',
+    app.takesRequests &&
+      app.scenario.results === undefined &&
+      'Without --results, ordeal did not compare rows with events, so a dual write may have gone unnoticed.',
     app.count('commits') === 0 &&
+      !app.takesRequests &&
       !app.isAutoAcking &&
       'The service committed nothing to the brokers, so they cannot show which inputs it has given up.',
     calm.resultsEach > 1 &&

@@ -23,13 +23,22 @@ const PAUSE_MS_PER_RESULT = 0.05
 export type Inputs = {
   send(id: number, partition: number): Promise<Completion>
   /** Returns the id in each result so far. `isAtEnd` says that nothing which was written before this call can still appear. */
-  results(): Promise<{ readonly ids: readonly number[]; readonly isAtEnd: boolean }>
+  results(): Promise<ReadResults>
+  /** The application itself takes the inputs, so a send that fails is its own standstill. */
+  readonly areRequests?: boolean
   /** Returns the inputs that a message names, if a search for their ids may not find them. */
   inputsIn?(message: Message): readonly number[]
   /** Does the slow part of a send in advance, so that a backlog can be sent at once. */
   prepare?(id: number): Promise<void>
   /** This is called before the first input. Without an answer, the inputs count as one partition. */
   partitioning?(): Promise<Partitioning | undefined>
+}
+
+export type ReadResults = {
+  readonly ids: readonly number[]
+  readonly isAtEnd: boolean
+  /** The inputs that have results in only some of their places, each with the other places. They are not among `ids`. */
+  readonly lacking?: ReadonlyMap<number, readonly string[]>
 }
 
 /** `partitionOf` is missing if the id does not choose the partition. */
@@ -65,6 +74,8 @@ export class Feed {
   /** Ids do not come from the seed, because the rows of an earlier run would hide a loss. */
   #id = randomInt(IDS.min, IDS.max)
   #turn = 0
+  #sending = 0
+  #answeredMs = 0
   #preparedMs = -Infinity
   #keptUpMs = performance.now()
 
@@ -76,6 +87,16 @@ export class Feed {
   /** The partitions that get inputs, by turns. */
   get partitions(): readonly number[] {
     return this.#partitioning.partitions.filter((partition) => partition !== this.#spare)
+  }
+
+  /** Why ordeal cannot give the application any input, unless that is the application's own fault. */
+  get obstacle(): string | undefined {
+    return this.inputs.areRequests ? undefined : this.sendProblem
+  }
+
+  /** True if no input is on its way, and the results were read after the last answer. */
+  get isUpToDate(): boolean {
+    return this.#due.length + this.#sending === 0 && this.readMs > this.#answeredMs
   }
 
   /** Feeds the application until the signal aborts, or until an input cannot be made. */
@@ -109,8 +130,8 @@ export class Feed {
   async readResults(): Promise<void> {
     const beganMs = performance.now()
     try {
-      const { ids, isAtEnd } = await this.inputs.results()
-      this.ledger.noteResults(ids)
+      const { ids, isAtEnd, lacking } = await this.inputs.results()
+      this.ledger.noteResults(ids, lacking)
       this.readMs = beganMs
       if (isAtEnd) this.completeMs = beganMs
       this.readProblem = undefined
@@ -135,11 +156,14 @@ export class Feed {
     const partition = this.#prepared.get(id) as number
     this.#prepared.delete(id)
     const input = this.ledger.noteSent(id, partition)
-    const completion = await this.inputs.send(id, partition)
+    this.#sending += 1
+    const completion = await this.inputs.send(id, partition).finally(() => this.#sending--)
     this.sendProblem = completion.type === 'ok' ? undefined : completion.error?.message
     const nowMs = performance.now()
+    this.#answeredMs = nowMs
     if (completion.type === 'ok') this.ledger.noteAccepted(input)
-    else this.failedMs = nowMs
+    if (this.inputs.areRequests) return completion
+    if (completion.type !== 'ok') this.failedMs = nowMs
     if (completion.type !== 'ok' || nowMs - input.sentMs >= HINDERED_SEND_MS) this.hinderedMs = nowMs
     return completion
   }
@@ -185,7 +209,8 @@ export class Feed {
     const isAccepted = (id: number) => this.ledger.inputs.get(id)?.isAccepted === true
     this.#due.push(...ids)
     const wait = { withinMs: ACCEPT_MS, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
-    await until(wait, () => isAccepted(ids.at(-1) as number))
+    const isAnswered = () => this.inputs.areRequests && this.#due.length + this.#sending === 0
+    await until(wait, () => isAccepted(ids.at(-1) as number) || isAnswered())
     return ids.some(isAccepted)
   }
 

@@ -3,6 +3,7 @@ import { Transform } from 'node:stream'
 import type { RequestReader, ServiceRequest } from '../contracts/service-support.ts'
 import { frameSplitter } from '../contracts/split-frames.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
+import { BROKERS } from '../core/results/service.ts'
 import type { Tap, TracedRequest } from './trails.ts'
 
 type Framed = ServiceRequest & { readonly frame: Buffer }
@@ -42,6 +43,8 @@ export class Gate {
   /** The time at which the first request of each kind came. */
   readonly firstMs: { [kind in ServiceRequest['kind']]?: number } = {}
   longestCommitGapMs = 0
+  /** A request whose row cannot be stored causes no event, so a refusal must then spare the database. */
+  refusesOnlyEvents = false
   #committedMs: number | undefined
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
@@ -124,7 +127,9 @@ export class Gate {
     const { kind, mayOvertakeOutputs = false, frame, traced } = request
     const { waiting, stream } = connection
     if (stream.destroyed) return
-    const holds = [...this.#holds.values()].filter((hold) => appliesTo(hold, connection, request))
+    const holds = [...this.#holds.values()].filter((hold) =>
+      appliesTo(hold, connection, request, this.refusesOnlyEvents),
+    )
     for (const hold of holds) hold.held += 1
     if (holds.some((hold) => hold.kind === 'refusal')) {
       traced?.note('failed')
@@ -160,13 +165,14 @@ export class Gate {
   }
 }
 
-function appliesTo({ kind, spared }: Hold, connection: Connection, request: Waiting): boolean {
+function appliesTo({ kind, spared }: Hold, connection: Connection, request: Waiting, onlyEvents: boolean): boolean {
   // The rest of a request that has begun to pass must follow it.
   if (request.continues || spared.has(connection)) return false
   if (typeof kind === 'function') return request.traced !== undefined && kind(request.traced)
   if (kind !== 'refusal') return request.kind === kind
   // Celery, for one, drops an input whose retry it cannot publish. A broker that takes acknowledgements would take the retry too.
-  return request.kind === 'outputs' && !connection.consumes && !request.traced?.isDetour
+  const mayFail = onlyEvents ? request.traced?.place === BROKERS : !connection.consumes
+  return request.kind === 'outputs' && mayFail && !request.traced?.isDetour
 }
 
 /** Joins the frames of a request, because its input's id may be in the last one. Another frame between them ends the joining. */

@@ -125,6 +125,8 @@ export class Instance {
   /** How often it has exited by itself. */
   exits = 0
   startedMs = 0
+  /** `whyNotReady` has found that the present process listens on its port. */
+  listens = false
   ignoredSigterm = false
   hasOutlivedCommand = false
   readonly shortened: Set<string> = new Set()
@@ -145,6 +147,7 @@ export class Instance {
     this.database = own.database
     own.server.listeners.push((change) => {
       this.#before = { ...own.gate.counts }
+      this.listens = false
       if (change === 'start') this.startedMs = performance.now()
       // This fails only when the test is over, or when no process can be started, which then shows as a lack of results.
       else this.#afterExit().catch(() => {})
@@ -161,10 +164,13 @@ export class Instance {
     if (readyOnce === 'consumes') return this.consumes ? undefined : 'it has not asked for inputs yet'
     if (readyOnce === 'connects')
       return this.gate.counts.toServers > this.#before.toServers ? undefined : 'it has not connected yet'
-    return takesConnections({ host: LOOPBACK, port }, CONNECT_MS).then(
-      () => undefined,
-      () => 'it does not listen yet',
+    const before = this.#before
+    const answers = await takesConnections({ host: LOOPBACK, port }, CONNECT_MS).then(
+      () => true,
+      () => false,
     )
+    if (before === this.#before) this.listens = answers
+    return answers ? undefined : 'it does not listen yet'
   }
 
   get port(): number {

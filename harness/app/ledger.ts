@@ -5,7 +5,9 @@ type Input = {
   readonly partition: number
   readonly sentMs: number
   isAccepted: boolean
+  /** With results in several places, this is 0 until the input has one in each. Until then, `lacks` has the others. */
   results: number
+  lacks?: readonly string[] | undefined
   /** The index of the step since which the result is missing, and of the step in which a second one came. */
   missingSince?: number | undefined
   twiceSince?: number | undefined
@@ -17,7 +19,7 @@ const RECENT_MS = 10_000
 /** Ids rise with time, so they also mark moments. */
 export class Ledger {
   readonly inputs: Map<number, Input> = new Map()
-  /** The accepted inputs without a result. */
+  /** The inputs that are owed a result, because they were accepted or have another one. */
   readonly missing: Set<Input> = new Set()
   /** The id in each result, as last read. */
   shown: readonly number[] = []
@@ -48,7 +50,7 @@ export class Ledger {
   }
 
   /** Takes the whole list each time, because a restart of the brokers can also remove results. */
-  noteResults(shown: readonly number[]): void {
+  noteResults(shown: readonly number[], lacking?: ReadonlyMap<number, readonly string[]>): void {
     const nowMs = performance.now()
     const byInput = Map.groupBy(shown, (id) => id)
     this.shown = shown
@@ -57,7 +59,10 @@ export class Ledger {
       const results = byInput.get(input.id)?.length ?? 0
       if (results > input.results) this.#noteResult(input, nowMs)
       input.results = results
-      if (results === 0 && input.isAccepted) this.missing.add(input)
+      const lacks = lacking?.get(input.id)
+      if (lacks?.length !== input.lacks?.length) this.changedMs = nowMs
+      input.lacks = lacks
+      this.missing[results === 0 && (input.isAccepted || lacks) ? 'add' : 'delete'](input)
     }
   }
 

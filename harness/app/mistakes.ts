@@ -1,5 +1,6 @@
 /** Infers why an input was lost from what the relays saw of that input. The service's habits only choose among causes that fit it. */
 import { BROKERS, type Habit, type InputEvent, type ServiceMistake, type TriedStep } from '../core/results/service.ts'
+import { namesRow } from './trails.ts'
 
 export type Evidence = {
   readonly step: TriedStep['name']
@@ -65,13 +66,38 @@ function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake
   return habitOf(evidence, 'timed-commits') ?? 'early-commit'
 }
 
+type OfProducer = Pick<Evidence, 'step' | 'habits'> & {
+  /** If the service shows an outbox, it takes this many requests to a database to store an event there and take it out. */
+  readonly outboxRequests: number | undefined
+  /** Each input must have this many events. */
+  readonly events: number
+  readonly isAccepted: boolean
+  /** The input has an event, but no row. */
+  readonly lacksRow: boolean
+}
+
+/** The input was a request, so no broker brings it again. */
+export function causeInProducer(trail: readonly InputEvent[], evidence: OfProducer): ServiceMistake | undefined {
+  const { outboxRequests, events, isAccepted, lacksRow } = evidence
+  if (lacksRow) return 'publishes-first'
+  const passed = trail.filter(({ what }) => what === 'passed')
+  const isPublished = passed.filter(({ place }) => place === BROKERS).length >= events
+  const habit = isPublished ? causeOfVanishing(evidence) : undefined
+  if (habit !== undefined) return habit === 'no-confirms' ? 'unsafe-send' : habit
+  if (outboxRequests === undefined && !isAccepted) return 'dual-write'
+  // The brokers may have confirmed the event, and lost it themselves.
+  if (isPublished) return undefined
+  if (outboxRequests === undefined) return 'early-answer'
+  return passed.filter(namesRow).length >= outboxRequests ? 'clears-outbox-early' : undefined
+}
+
 /** Every request of the input has passed the relay, so its result was lost behind it. */
-function causeOfVanishing(evidence: Evidence): ServiceMistake | undefined {
+function causeOfVanishing(evidence: Pick<Evidence, 'step' | 'habits'>): ServiceMistake | undefined {
   const mayHaveDied = evidence.step === 'kill-brokers' || evidence.step === 'faults'
   return mayHaveDied ? habitOf(evidence, 'transient', 'no-confirms', 'leader-acks') : habitOf(evidence, 'no-confirms')
 }
 
-function habitOf({ habits }: Evidence, ...suspects: readonly Habit[]): Habit | undefined {
+function habitOf({ habits }: Pick<Evidence, 'habits'>, ...suspects: readonly Habit[]): Habit | undefined {
   return suspects.find((each) => habits.includes(each))
 }
 

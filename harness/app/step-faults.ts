@@ -25,7 +25,8 @@ const NOT_RELAYED =
 const PARTLY_RELAYED =
   'no relayed request had the id of an input, and the service has other connections ' +
   '(give each database as {relay:HOST:PORT}, and a replica set of MongoDB with directConnection=true)'
-const OUTLIVED = "the service's connections outlived its command, so the program itself was not hit"
+const OUTLIVED =
+  "the service's connections outlived its command, so the program itself was not hit (give `docker run` the flag -e ORDEAL_INSTANCE)"
 
 export type StepTrial = {
   readonly app: App
@@ -49,7 +50,9 @@ export const STEP_FAULTS: { readonly [name in StepName]: (trial: StepTrial) => W
   'kill-before-output': (trial) => throughRelay(trial, killBeforeOutputs),
   'kill-before-commit': async (trial) => (await hold(trial, 'commits', SHORT_HOLD_MS)) ?? end(trial, 'kill'),
   shutdown: async (trial) =>
-    (await inject(trial, 'backlog')) ? end(trial, 'graceful-stop') : 'the broker did not take the backlog',
+    (await inject(trial, 'backlog'))
+      ? end(trial, 'graceful-stop')
+      : `the ${trial.app.takesRequests ? 'service' : 'broker'} did not take the backlog`,
   'refuse-outputs': refuseOutputs,
   'kill-brokers': killBrokers,
 }
@@ -135,7 +138,7 @@ async function refuseOutputs(trial: StepTrial): Why {
     )
     return undefined
   }
-  if (app.count('outputs') > app.count('separateOutputs'))
+  if (app.count('outputs') > app.count('separateOutputs') && !app.takesRequests)
     notChecked.push('Some outputs share a connection with the inputs, so ordeal did not let those fail for a while.')
   if (!(await inject(trial, 'refuse-outputs'))) return 'no outputs came that could fail'
   await sleep(trial.outageMs, stage.over)
@@ -147,7 +150,7 @@ async function killBrokers(trial: StepTrial): Why {
   const { victims } = support
   const leader = await cluster.leader?.()
   // A quick service leaves its queue empty, and the death of all brokers would then take nothing from it.
-  const letsInputsWait = victims === 'all' && app.count('consume') > 0
+  const letsInputsWait = victims === 'all' && app.count('consume') > 0 && !app.takesRequests
   if (letsInputsWait) await letInputsWait(trial)
   if (!(await inject(trial, 'kill', victims))) return 'no measurement confirmed the kill'
   if (letsInputsWait) {

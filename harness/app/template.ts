@@ -3,6 +3,7 @@ import { existsSync, statSync } from 'node:fs'
 import type { Message } from '../contracts/service-support.ts'
 import { UsageError } from '../core/errors.ts'
 import { restoreSecrets } from '../core/secrets.ts'
+import { isTemplateText, requestOf } from '../core/service.ts'
 import { readUsersText } from '../plugins/data-file.ts'
 
 const ID = '{id}'
@@ -11,17 +12,19 @@ const FRONT_MATTER = /^\s*---[ \t]*\n([\s\S]*?)(?<=\n)---[ \t]*(?:\n|$)/
 
 export type Template = { readonly body: string; readonly key: string; readonly headers: Message['headers'] }
 
-/** Reads `--message`, which is a file or the template itself. Throws UsageError BAD_OPTION. */
-export function readTemplate(stored: string = USUAL): Template {
+/** Reads `--message`, which is a file or the template itself. It needs no id if the request in `from` has one. Throws UsageError BAD_OPTION. */
+export function readTemplate(stored: string = USUAL, from?: string): Template {
   const given = restoreSecrets(stored, process.env)
   const refuse = (why: string) =>
     new UsageError('BAD_OPTION', `--message ${stored}: ${why}`, {
       hint: `Give a file or a text that has one of your inputs, with ${ID} in place of its id, such as ${USUAL}.`,
     })
-  if (!given.includes(ID) && (!existsSync(given) || statSync(given).isDirectory()))
-    throw refuse('there is no such file')
-  const text = given.includes(ID) ? given : readUsersText(given, refuse)
-  if (!text.includes(ID)) throw refuse(`the file has no ${ID}, so no result could be matched with its input`)
+  const hasIdInPath = requestOf(from)?.path.includes(ID) === true
+  const isText = isTemplateText(given)
+  if (!isText && (!existsSync(given) || statSync(given).isDirectory())) throw refuse('there is no such file')
+  const text = isText ? given : readUsersText(given, refuse)
+  if (!text.includes(ID) && !hasIdInPath)
+    throw refuse(`the ${isText ? 'text' : 'file'} has no ${ID}, so no result could be matched with its input`)
   const [front = '', lines = ''] = FRONT_MATTER.exec(text) ?? []
   const fields = (lines.match(/\S.*/g) ?? [])
     .filter((line) => !line.startsWith('#'))

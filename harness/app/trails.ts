@@ -43,6 +43,9 @@ const SEARCHED_BYTES = 512
 /** An instance has left an acknowledged input behind if it has finished another one this much later. */
 const LEFT_BEHIND_MS = 10_000
 
+/** An event that the handler of its input publishes follows the handler's previous request within this time. */
+const AT_ONCE_MS = 100
+
 export class Trails {
   /** The kinds of event that any input has had. The absence of another kind proves nothing, since the relay may be unable to see it. */
   readonly seen: Set<InputEvent['what']> = new Set()
@@ -88,6 +91,30 @@ export class Trails {
         return this.#traced(instance, place, positions, request)
       },
     }
+  }
+
+  noteCall(input: number, instance: string, what: 'requested' | 'answered', text?: string): void {
+    this.#note(input, { what, instance, ...(text && { text }) })
+  }
+
+  /** True if the input's handler itself has published its event, and has noted it in no outbox. */
+  isPublishedAtOnce(input: number): boolean {
+    const [before, after] = aroundPublish(this.of(input))
+    return (
+      before.length > 0 &&
+      before.every(
+        ({ what, instance }) => what !== 'answered' && what !== 'acknowledged' && instance === after[0]?.instance,
+      ) &&
+      this.#timeOf(after[0]) - this.#timeOf(before.at(-1)) < AT_ONCE_MS &&
+      !showsOutbox(this.of(input))
+    )
+  }
+
+  /** If most of these finished inputs went through an outbox, returns the fewest requests to a database with which one did. */
+  outboxRequests(inputs: readonly number[]): number | undefined {
+    const trails = inputs.map((input) => this.of(input).filter(({ what }) => what === 'passed')).filter(showsOutbox)
+    if (2 * trails.length <= inputs.length) return undefined
+    return trails.reduce((fewest, events) => Math.min(fewest, events.filter(namesRow).length), Infinity)
   }
 
   /** Adds a fault or an exit to the trail of each input that the instance may still be working on. `isHolding` says that a hold is in force there. */
@@ -149,6 +176,22 @@ export class Trails {
     entryOf(this.#events, input, []).push(event)
     entryOf(this.#touched, event.instance, new Set()).add(input)
   }
+}
+
+/** True for a request to a database that has the input's id. */
+export function namesRow({ place = BROKERS, follows }: InputEvent): boolean {
+  return place !== BROKERS && !follows
+}
+
+/** Splits a trail before its first output to the brokers. Without one, both parts are empty. */
+function aroundPublish(events: readonly InputEvent[]): readonly [readonly InputEvent[], readonly InputEvent[]] {
+  const at = events.findIndex(({ place }) => place === BROKERS)
+  return at < 0 ? [[], []] : [events.slice(0, at), events.slice(at)]
+}
+
+/** An outbox is written before the event is published, and cleared afterwards. */
+function showsOutbox(events: readonly InputEvent[]): boolean {
+  return aroundPublish(events).every((part) => part.some(namesRow))
 }
 
 function mayBeResult(place: string, { kind }: ServiceRequest): boolean {

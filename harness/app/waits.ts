@@ -30,7 +30,7 @@ export async function awaitNewResults({ feed, signal }: ServiceTest, patienceMs:
   let lookedMs = performance.now()
   const outcome = await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal }, () => {
     if (ledger.handledId > newestId) return 'came'
-    const state = (feed.sendProblem ?? feed.readProblem) === undefined ? 'stood still' : 'not observed'
+    const state = (feed.obstacle ?? feed.readProblem) === undefined ? 'stood still' : 'not observed'
     // Only the planned time counts, since a machine that was asleep has given the service no chance.
     spentMs[state] += LOOK_AGAIN_MS
     // A send can hang for seconds before it fails, and the brokers were already away then.
@@ -42,7 +42,7 @@ export async function awaitNewResults({ feed, signal }: ServiceTest, patienceMs:
 }
 
 export function whyNotObserved({ feed }: ServiceTest): string {
-  if (feed.sendProblem !== undefined) return `ordeal could not send inputs (${feed.sendProblem})`
+  if (feed.obstacle !== undefined) return `ordeal could not send inputs (${feed.obstacle})`
   return `ordeal could not read the results (${feed.readProblem})`
 }
 
@@ -63,7 +63,13 @@ export async function awaitRecovery(service: ServiceTest, afterId: number): Prom
     const wereRunning =
       consumersOf(service) >= service.start.consumers &&
       instances.every(({ startedMs }) => performance.now() - startedMs >= patienceMs)
-    if (!wereRunning) return { doubt: standstill(service, 'its instances kept exiting, or did not begin to consume') }
+    if (!wereRunning)
+      return {
+        doubt: standstill(
+          service,
+          `its instances kept exiting, or did not begin to ${app.takesRequests ? 'listen' : 'consume'}`,
+        ),
+      }
     await Promise.all(instances.map((each) => each.kill()))
     await Promise.all(instances.map((each) => each.start()))
     await awaitConsumers(service)
@@ -97,9 +103,13 @@ export function lastLinesOf(instances: readonly Instance[]): Pick<Doubt, 'log'> 
  * Waits until `isDone` holds, or until nothing has moved for the quiet time, and longer while the broker still has work for the service.
  * Returns false if the service did not become idle.
  */
-export async function awaitQuiet(service: ServiceTest, isDone: () => boolean): Promise<boolean> {
+export async function awaitQuiet(
+  service: ServiceTest,
+  isDone: () => boolean,
+  quietMs: number = service.app.quietMs,
+): Promise<boolean> {
   const { app, broker, feed, patienceMs, signal } = service
-  const { instances, quietMs } = app
+  const { instances } = app
   const { ledger } = feed
   let movedMs = performance.now()
   let advancedMs = movedMs

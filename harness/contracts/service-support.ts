@@ -28,8 +28,8 @@ export type ServiceSupport = {
   ignored?(scenario: Pick<Scenario, 'settings' | 'configuration'>): readonly IgnoredSetting[]
   /** Throws UsageError unless `--from` or `--to` can have this value. */
   checkPlace(option: string, place: string): void
-  /** Prepares the brokers at these hosts. Without `to`, the results do not pass through them. */
-  connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker>
+  /** Prepares the brokers at these hosts. Without `from` the inputs do not pass through them, and without `to` the results do not. */
+  connect(hosts: readonly string[], from: string | undefined, to: readonly string[]): Promise<ServiceBroker>
 }
 
 /** `text` is NAME=VALUE, or an option. With the setting, the broker may keep inputs that the service rejects, or drop messages that it otherwise keeps. */
@@ -54,15 +54,15 @@ export type ServiceBroker = {
   /** Resolves with true once the input is stored, or with false if it certainly is not. It never sends an input twice. */
   send(input: Message, partition: number): Promise<boolean>
   /**
-   * Returns all results so far, each as often as the service wrote it, and as the same object as before where possible.
+   * Returns all results so far in the place of `to` with this index, each as often as the service wrote it, and as the same object where possible.
    * `isAtEnd` says that nothing which was written before this call can still appear.
    */
-  results(): Promise<{ readonly messages: readonly Message[]; readonly isAtEnd: boolean }>
+  results(index: number): Promise<{ readonly messages: readonly Message[]; readonly isAtEnd: boolean }>
   /** Counts the messages that are still to come to the service, from the input or from elsewhere. It reads no message. */
   backlog(): Promise<number>
   /** Returns what the brokers still have, apart from the results. It may be called only after all instances have ended. */
   leftovers(): Promise<readonly Leftover[]>
-  /** Returns the position among the hosts of the broker that leads this partition of the input. */
+  /** Returns the position among the hosts of the broker that leads this partition of the input or, without one, of the first results. */
   leaderOf(partition: number): Promise<number | undefined>
   /** Resolves once the newest queue is old enough to survive a kill of the brokers. */
   awaitStored?(): Promise<void>

@@ -32,8 +32,8 @@ export type Trust = 'code' | 'command' | 'image' | 'compose file' | 'variable' |
 export type Typed = string | boolean | readonly string[]
 
 type Kind<Value = unknown, Input = string> = {
-  /** How a suite or a program writes the value. For files, a list or a mapping, the command line repeats the flag. */
-  readonly form: 'text' | 'files' | 'number' | 'duration' | 'switch' | 'list' | 'mapping'
+  /** How a suite or a program writes the value. For files, names, a list or a mapping, the command line repeats the flag. */
+  readonly form: 'text' | 'files' | 'names' | 'number' | 'duration' | 'switch' | 'list' | 'mapping'
   /** The word that stands for the value in the help. */
   readonly placeholder?: string
   readonly choices?: readonly string[]
@@ -104,6 +104,11 @@ export const FILES: Kind<string | readonly string[], string | readonly string[]>
   ...text('file', 'files'),
   read: (paths) => paths,
   write: (paths) => paths,
+}
+
+/** One name or several, of which a cell's replace the suite's. The row's field gets the first, and other code stores the rest. */
+export function names(placeholder: string): Kind<string, string | readonly string[]> & FreeText {
+  return { ...text(placeholder, 'names'), read: (typed) => String([typed].flat()[0]) }
 }
 
 export const MAPPING: Kind<{ [name: string]: string }, readonly string[]> & FreeText = {

@@ -10,7 +10,7 @@ import type { Typed } from './option-kinds.ts'
 import { dashed, type NamedRow, type OptionName, ROWS, storedValue } from './option-rows.ts'
 import { nodesWithClients, type Roles, roleNames } from './roles.ts'
 import type { AttachedCluster, Scenario } from './scenario.ts'
-import { SERVICE_STEPS } from './service.ts'
+import { outputsOf, SERVICE_STEPS } from './service.ts'
 
 /** A scenario's default name lists at most this many fault families, and as many plans. */
 const NAMED_MAX = 5
@@ -66,6 +66,7 @@ export function replayOptions(scenario: Scenario): Written {
   return {
     ...storedOptions(scenario),
     nemesis: nemesisText(scenario),
+    ...(scenario.alsoTo && { to: outputsOf(scenario) }),
     pace,
     // A system with roles fixes the number of nodes, and so does a cluster of the user's.
     nodes: (roles ?? attached) === undefined ? String(nodes) : undefined,

@@ -92,6 +92,8 @@ export const scenarioSchema = v.strictObject({
   nodes: positiveInteger,
   /** The role of each node, such as 'store' or 'worker', in node order. It is absent if all nodes are alike. */
   roles: v.optional(v.array(nodeRoleSchema)),
+  /** The values of `--to` after the first, if it was repeated. */
+  alsoTo: v.optional(v.array(v.string())),
   /** The instances that `app()` has started in a test with `cluster()`. */
   instances: v.optional(v.array(v.string())),
   /** The running cluster to attach to. It is absent if ordeal starts the cluster. */

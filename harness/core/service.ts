@@ -16,6 +16,48 @@ export function instancesNamed(instances: readonly string[], word: string | unde
   return instances.filter((name) => word === APP || word === name)
 }
 
+export type RequestLine = { readonly method: string; readonly path: string }
+
+/** Returns the request that `--from` names, or undefined if it names a place at the brokers. */
+export function requestOf(from: string | undefined): RequestLine | undefined {
+  const [, method, path] = /^(GET|POST|PUT|PATCH|DELETE) +(\/[!-~]*)$/.exec(from ?? '') ?? []
+  return method === undefined || path === undefined ? undefined : { method, path }
+}
+
+/** Tells whether `--message` is the text of an input, and not the name of a file. */
+export function isTemplateText(message: string): boolean {
+  return message.includes('{id}') || /^\s*(\{[\s\S]*\}\s*$|---[ \t]*\n)/.test(message)
+}
+
+type Places = {
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+  readonly alsoTo?: readonly string[] | undefined
+  readonly results?: string | undefined
+}
+
+/** Returns all values of `--to`. */
+export function outputsOf({ to, alsoTo = [] }: Places): readonly string[] {
+  return to === undefined ? [] : [to, ...alsoTo]
+}
+
+/** A service that takes requests, or has results in several places, may keep an event in an outbox, of which the brokers know nothing. */
+export function mayHaveOutbox(places: Places): boolean {
+  return requestOf(places.from) !== undefined || outputsOf(places).length + Number(places.results !== undefined) > 1
+}
+
+/** Among the places of the results, this one has the rows. */
+export const ROWS = 'the output of --results'
+
+/** The anomalies of inputs that have only some of their results, each with what such inputs have. */
+export const HALVES = {
+  'row-without-event': 'a row but no event',
+  'event-without-row': 'an event but no row',
+  'partial-events': 'only some of the events',
+} as const
+
+export type HalfName = keyof typeof HALVES
+
 export const SERVICE_STEPS = 'service-steps'
 
 /** The steps of `--nemesis service-steps`, in their order. */

@@ -30,7 +30,7 @@ import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
 import { nemesesOf, plansOf, withoutRefused } from './nemesis-option.ts'
 import type { Parts } from './parts.ts'
-import { partsWithService } from './service-options.ts'
+import { furtherOutputs, partsWithService } from './service-options.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
 export type ScenarioOptions = ConfigOptions & SystemOptions & Pick<Scenario, 'instances'>
@@ -139,6 +139,7 @@ function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loa
     system: system.name,
     ...(version !== undefined && { version }),
     ...fields,
+    ...furtherOutputs(options.to),
     settings: place.settings,
     ...(configuration && { configuration }),
     ...(TRANSACTION in workload.schema && system.isolation && { isolation: system.isolation(settings) }),

@@ -11,12 +11,21 @@ import { unknownName } from '../core/nearest.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { LOOPBACK } from '../core/server-address.ts'
-import { instancesNamed, instancesOf, SERVICE_STEPS, STEP_TITLES, type StepName } from '../core/service.ts'
+import {
+  instancesNamed,
+  instancesOf,
+  outputsOf,
+  requestOf,
+  SERVICE_STEPS,
+  STEP_TITLES,
+  type StepName,
+} from '../core/service.ts'
 import { commandWithoutSecrets } from '../plugins/attached-system.ts'
 import { ownService } from '../workloads/own-service.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
 
 const EXAMPLE = "Example: --system kafka --app 'BROKERS={brokers} ./billing' --from orders --to invoices"
+const OF_REQUESTS = "Example: --app './shop {port} {brokers}' --from 'POST /orders' --to placed"
 const STEP_FAMILIES = [
   ...['hold-outputs', 'hold-commits', 'hold-request', 'fail-outputs', 'refuse-outputs'],
   ...['cut-off', 'disconnect', 'backlog', 'kill', 'graceful-stop'],
@@ -62,9 +71,15 @@ export function serviceStepsPlan(item: string): FaultPlan | undefined {
   return { name, body: [], uses: STEP_FAMILIES, serviceSteps }
 }
 
+export function furtherOutputs(to: string | readonly string[] = []): Pick<Scenario, 'alsoTo'> {
+  const [, ...alsoTo] = new Set([to].flat())
+  return alsoTo.length === 0 ? {} : { alsoTo }
+}
+
 /** Returns the service's commands in the form in which a run may store them. */
 export function serviceWithoutSecrets(scenario: Scenario): Partial<Scenario> {
-  const given = MAY_HAVE_SECRETS.filter((name) => scenario[name] !== undefined)
+  const names = [...MAY_HAVE_SECRETS, ...(requestOf(scenario.from) ? (['from'] as const) : [])]
+  const given = names.filter((name) => scenario[name] !== undefined)
   return Object.fromEntries(given.map((name) => [name, commandWithoutSecrets(scenario[name] ?? '')]))
 }
 
@@ -87,13 +102,14 @@ export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[])
   }
   const support = supportOf(system)
   if (from === undefined) throw refused('--app needs --from, which says where the service reads its inputs', EXAMPLE)
-  if ((to === undefined) === (results === undefined))
-    throw refused('--app needs either --to or --results, which say where its results are', EXAMPLE)
-  if (to === from) throw refused('--from and --to are the same, so each input would count as its own result', EXAMPLE)
+  if (to === undefined && results === undefined)
+    throw refused('--app needs either --to or --results, or both, which say where its results are', EXAMPLE)
+  if (outputsOf(scenario).includes(from))
+    throw refused('--from and --to are the same, so each input would count as its own result', EXAMPLE)
   if (decode !== undefined && to === undefined)
     throw refused('--decode is about the messages of --to', 'Let the command of --results print text.')
-  support.checkPlace('--from', from)
-  if (to !== undefined) support.checkPlace('--to', to)
+  checkInputs(support, app, from, to)
+  for (const place of outputsOf(scenario)) support.checkPlace('--to', place)
   const names = Object.keys(brokerPlaceholders(support, [{ host: LOOPBACK, port: 1 }]))
   if (!placeholdersIn(app).some((name) => names.includes(name)))
     throw refused(
@@ -101,13 +117,24 @@ export function checkService(run: ResolvedScenario, plans: readonly FaultPlan[])
       `Put one of these into the command: {${names.join('}, {')}}.`,
     )
   relayedBy(app)
-  readTemplate(message)
+  readTemplate(message, from)
   if (hasSteps && plans.length + nemeses.length > 1)
     throw refused(
       `${SERVICE_STEPS} runs alone, because other faults would hide which step did the damage`,
       `Join steps with +, as in ${SERVICE_STEPS}:disconnect+shutdown.`,
     )
   refuseOthers(run, plans)
+}
+
+function checkInputs(support: ServiceSupport, app: string, from: string, to: string | undefined): void {
+  if (requestOf(from) === undefined) {
+    if (/^((GET|POST|PUT|PATCH|DELETE) |[A-Za-z]+ +(\/|https?:))/.test(from))
+      throw refused('a request in --from needs a method in capitals, and a path without a host or spaces', OF_REQUESTS)
+    support.checkPlace('--from', from)
+  } else if (!placeholdersIn(app).includes('port'))
+    throw refused('--from is a request, but --app does not tell the service to listen on {port}', OF_REQUESTS)
+  else if (to === undefined)
+    throw refused('--from is a request, so --to must say where the service publishes its events', OF_REQUESTS)
 }
 
 function refuseOthers({ scenario, system }: ResolvedScenario, plans: readonly FaultPlan[]): void {

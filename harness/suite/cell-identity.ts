@@ -26,7 +26,7 @@ export function identityOfRun({ scenario, system, workload, trials }: PreparedRu
       nemeses: nemeses.map(digestOf).sort(),
       plans,
       producers,
-      app: scenario.app && [scenario.app, scenario.from, scenario.to, scenario.results],
+      app: scenario.app && [scenario.app, scenario.from, scenario.to, scenario.results, ...(scenario.alsoTo ?? [])],
       isSafe: trials?.isSafe,
     },
     { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace, inFlight },

@@ -58,7 +58,7 @@ export function valueForm(key: string): NamedRow['kind']['form'] | undefined {
 function optionValue(name: string, value: unknown): CellOptions[keyof CellOptions] {
   if (name === 'system' && isSystem(value)) return register(value)
   if (name === 'nemesis' && typeof value === 'object' && value !== null) return nemesisText(value)
-  if (valueForm(name) === 'list' || (valueForm(name) === 'files' && Array.isArray(value)))
+  if (valueForm(name) === 'list' || (['files', 'names'].includes(valueForm(name) ?? '') && Array.isArray(value)))
     return [value].flat().map((each) => textOf(each, name))
   if (name === 'known') return knownOf(value)
   if (name === 'seeds')

@@ -20,11 +20,11 @@ type OfRunAndCell = {
   readonly compose?: string
   /** `--app`: starts your unmodified service, with {brokers} or {url} */
   readonly app?: string
-  /** `--from`: topic, queue or exchange:NAME[:KEY] from which it reads */
+  /** `--from`: topic, queue, exchange:NAME[:KEY] or 'POST /path' of its inputs */
   readonly from?: string
   /** `--to`: topic, queue or exchange:NAME[:KEY] to which it writes */
-  readonly to?: string
-  /** `--results`: in place of --to: prints a line for each result, as an SQL query does */
+  readonly to?: string | readonly string[]
+  /** `--results`: prints a line for each row that it stores, as an SQL query does */
   readonly results?: string
   /** `--message`: file or text of an input, with {id} in it (default: {"id": {id}}) */
   readonly message?: string

@@ -1,9 +1,11 @@
 /** Reads a suite from TypeScript, JavaScript, JSON or YAML, with the line of each value. */
+
 import { statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { type NamedRow, ROWS } from '../core/option-rows.ts'
 import { quoted } from '../core/replay-command.ts'
+import { isTemplateText } from '../core/service.ts'
 import { parseData, type RefuseFile, readUsersText } from '../plugins/data-file.ts'
 import { importPlugin, isPluginPath, isScript, type UserCode } from '../plugins/import-plugin.ts'
 import { isInline, isPlanFile } from '../plugins/plan-file.ts'
@@ -86,7 +88,7 @@ export function withPathsFromHere(options: Cell['options'], file: string): Cell[
     if (trust === 'code' || ['system', 'workload', 'scenario'].includes(name)) return moved(value)
     const isFile =
       kind.form === 'files' ||
-      (name === 'message' && !value.includes('{id}')) ||
+      (name === 'message' && !isTemplateText(value)) ||
       (trust === 'compose file' && isComposeFile(value))
     return isFile && !isAbsolute(value) ? `./${join(folder, value)}` : value
   }

@@ -1,8 +1,9 @@
 /** Draws what happened to one input of a service as a sequence diagram: a lost one, or else a usual one with the points that were tried. */
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { BROKERS, type InputEvent, type LossCause, type TriedServicePoint } from '../../harness/core/results/service.ts'
+import { requestOf } from '../../harness/core/service.ts'
 import { counted } from '../format.ts'
-import { fixedSteps, lossCauses, pointName, pointOutcome, worstStep } from '../service-steps.ts'
+import { fixedSteps, isHalfDone, lossCauses, pointName, pointOutcome, worstStep } from '../service-steps.ts'
 import { visibleLine } from '../visible.ts'
 import { tag } from './blocks.ts'
 import { attribute, type Content, html } from './markup.ts'
@@ -11,19 +12,25 @@ import { attribute, type Content, html } from './markup.ts'
 type StoryRow = { readonly from?: string; readonly to?: string; readonly label: Content; readonly isBad?: boolean }
 
 const SERVICE = 'service'
+const CLIENT = 'client'
 const ON_INSTANCE = { reset: 'connections reset', terminated: 'SIGTERM', killed: 'killed', exited: 'exited' }
 
 export function inputStories(record: RunRecord): Content {
-  const step = worstStep(record, 'lost-input')
+  const step = worstStep(record, 'lost-input') ?? worstStep(record, record.app?.halves?.[0]?.name)
   const causes = step === undefined ? [] : lossCauses(step).filter(({ trail }) => trail.length > 0)
   const cause = causes.find(({ mistake }) => mistake !== undefined) ?? causes[0]
   const points = fixedSteps(record).flatMap((each) => each.points ?? [])
   const during = step?.name === 'faults' ? '' : ` in the step ${step?.name}`
+  const fate = isHalfDone(cause?.inputs[0], record) ? 'left half done' : 'lost'
+  const arrival = requestOf(record.scenario.from)
+    ? { from: CLIENT, label: 'requested' }
+    : { from: BROKERS, label: 'delivered' }
   return [
-    cause && diagram(`What ordeal's relays saw of input ${cause.inputs[0]}, which was lost${during}.`, rowsOf(cause)),
+    cause &&
+      diagram(`What ordeal's relays saw of input ${cause.inputs[0]}, which was ${fate}${during}.`, rowsOf(cause)),
     points.length > 0 &&
       diagram('The requests that one input causes. At each point, ordeal holds that request and kills the instance.', [
-        { from: BROKERS, to: SERVICE, label: 'delivered' },
+        { ...arrival, to: SERVICE },
         ...points.map((point, i) => pointRow(point, i + 1, record)),
       ]),
   ]
@@ -48,6 +55,10 @@ function rowOf({ what, instance, place = BROKERS, text, withLater }: InputEvent)
   switch (what) {
     case 'delivered':
       return { from: BROKERS, to: instance, label: what }
+    case 'requested':
+      return { from: CLIENT, to: instance, label: what }
+    case 'answered':
+      return { from: instance, to: CLIENT, label: `${what} ${text}` }
     case 'passed':
     case 'held':
     case 'failed': {
@@ -70,7 +81,9 @@ function quoted(text: string): Content {
 /** The rows are HTML and not SVG, so that their labels wrap on a narrow screen. */
 function diagram(caption: string, rows: readonly StoryRow[]): Content {
   const acting = rows.flatMap(({ from }) => from ?? [])
-  const lines = [...new Set([BROKERS, ...acting, ...rows.flatMap(({ to }) => to ?? [])])]
+  const lines = [
+    ...new Set([acting.includes(CLIENT) ? CLIENT : BROKERS, ...acting, ...rows.flatMap(({ to }) => to ?? [])]),
+  ]
   const items = rows.map(({ from, to, label, isBad }) => {
     const [left = 0, right = 0] = [from, to ?? from].map((line) => lines.indexOf(line ?? '')).sort((a, b) => a - b)
     const shape = to === undefined ? 'remark' : lines[left] === to ? 'leftward' : 'rightward'

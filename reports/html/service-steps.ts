@@ -35,7 +35,9 @@ export function serviceFigure(
   const { shown, squeezed } = scale
   const durationNs = shown(record.durationNs)
   const percent = (placeNs: number) => `${px((100 * placeNs) / durationNs)}%`
-  const lost = new Set<unknown>(record.app?.steps.flatMap((step) => step.lost))
+  const lost = new Set<unknown>(
+    record.app?.steps.flatMap((step) => step.lost.filter((id) => !step.halfDone?.includes(id))),
+  )
   const marksNs = backlog.flatMap(({ input, timeNs }) => (lost.has(input) ? shown(timeNs) : []))
   const curves = {
     backlog: backlog.map((step) => [shown(step.timeNs), step.accepted] as const),

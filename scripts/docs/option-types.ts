@@ -55,6 +55,7 @@ export function shippedNamesText(): string {
 const TYPE_OF_FORM = {
   text: 'string',
   files: 'string | readonly string[]',
+  names: 'string | readonly string[]',
   duration: 'string',
   number: 'number',
   switch: 'boolean',

@@ -22,6 +22,7 @@ const PLAN = { $ref: `../${PLAN_SCHEMA_FILE}` }
 const SCHEMA_OF_FORM = {
   text: TEXT,
   files: oneOrList(TEXT),
+  names: oneOrList(TEXT),
   duration: { type: 'string', pattern: `^((\\d+|\\d*\\.\\d+) ?(${Object.keys(NANOSECONDS).join('|')}) ?)+$` },
   number: { type: ['number', 'string'], minimum: 0, pattern: '^[\\d.]+$' },
   switch: {

@@ -69,7 +69,7 @@ export function applicationSupport(
 }
 
 function followApp(): ReturnType<Required<ApplicationSupport>['followApp']> {
-  const usage = new Usage(undefined, undefined, async () => true)
+  const usage = new Usage(undefined, [], async () => true)
   const follow = () => ({ reader: () => new AmqpReader(usage), expire: async () => [] })
   return { follow, habits: () => [...usage.habits], deliveryLimit: () => usage.deliveryLimit, close: async () => {} }
 }

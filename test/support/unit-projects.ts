@@ -28,6 +28,7 @@ const OWN_PROCESS = [
   'test/harness/fixture/ready-limit.test.ts',
   'test/harness/cli/servers.slow.test.ts',
   'test/harness/app/points.slow.test.ts',
+  'test/harness/app/producer.slow.test.ts',
   'test/harness/app/runs.slow.test.ts',
   'test/harness/app/same-damage.slow.test.ts',
   'test/harness/cli/workload-settings.slow.test.ts',

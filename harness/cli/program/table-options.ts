@@ -14,7 +14,7 @@ export function addTableOptions(command: Command, place: Place): void {
 export function flag(name: OptionName, help = OPTIONS[name].help): Option {
   const { form, placeholder }: OptionRow['kind'] = OPTIONS[name].kind
   const flags = form === 'switch' ? `--${dashed(name)}` : `--${dashed(name)} <${placeholder}>`
-  if (form === 'list' || form === 'files' || form === 'mapping')
+  if (form === 'list' || form === 'files' || form === 'names' || form === 'mapping')
     return new Option(flags, `${help}; repeatable`).argParser(collect)
   return new Option(flags, help).default(name === 'out' ? 'runs' : undefined)
 }

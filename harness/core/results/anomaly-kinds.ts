@@ -127,6 +127,9 @@ const OF_FAILURES = new Map([
   ['never-ready', 'The cluster never became ready'],
   ['stuck-client', 'A client stayed broken after the cluster had recovered'],
   ['stuck-service', 'The service stood still until it was restarted'],
+  ['row-without-event', 'An input has a row but no event'],
+  ['event-without-row', 'An input has an event but no row'],
+  ['partial-events', 'An input has only some of its events'],
   ['client-crashed', 'A client crashed'],
   [ASSERTION_FAILED, 'An assertion failed'],
 ])

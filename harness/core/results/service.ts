@@ -1,5 +1,5 @@
 /** What a run stores about the test of a service. See docs/guide/test-a-service.md. */
-import type { StepName } from '../service.ts'
+import type { HalfName, StepName } from '../service.ts'
 import type { Damage } from './crash-points.ts'
 
 /** Something that the service's own requests have shown, and that can explain a loss. */
@@ -36,7 +36,15 @@ export type ServiceMistake =
   | 'stuck'
   /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
   | 'not-idempotent'
-  /** These two are mistakes of a producer in a test with `cluster()`. */
+  /** It commits a row, and then publishes the event, of which it keeps no record. */
+  | 'dual-write'
+  /** It publishes an event before the row is committed. */
+  | 'publishes-first'
+  /** It answers a request with a success before the results are stored. */
+  | 'early-answer'
+  /** It takes an event out of its outbox before the broker has it. */
+  | 'clears-outbox-early'
+  /** These two are mistakes of a producer. */
   | 'unsafe-send'
   | 'repeated-send'
 
@@ -68,6 +76,8 @@ export type TriedServicePoint = ServicePoint & {
 export type InputEvent = {
   readonly what:
     | 'delivered'
+    /** These two are about an input that is an HTTP request. The answer's text is its status. */
+    | ('requested' | 'answered')
     /** These three say what became of a request that the input caused. */
     | ('passed' | 'held' | 'failed')
     /** A commit of offsets counts as an acknowledgement. */
@@ -113,12 +123,17 @@ export type TriedStep = Damage & {
   readonly mistake?: ServiceMistake
   /** All causes of the losses, the most frequent first. The records of 0.6.0 have only `mistake`. */
   readonly causes?: readonly LossCause[]
+  /** These inputs of `lost` were never acknowledged, but have only some of their results. */
+  readonly halfDone?: readonly number[]
   /** After the hold of all outputs, `kill-before-output` tries these in turn. Their losses are among those of the step. */
   readonly points?: readonly TriedServicePoint[]
 }
 
 /** In a test with `cluster()`, these are the losses of the recorder with this key. The step 'faults' has those that no other step caused. */
 export type AppLosses = { readonly key: string; readonly steps: readonly TriedStep[] }
+
+/** These inputs have only some of their results. `of` counts all inputs that have any. */
+export type HalfDone = { readonly name: HalfName; readonly inputs: readonly number[]; readonly of: number }
 
 export type ServiceRecord = {
   /** The inputs of the phase without faults. It precedes the history, so the totals do not count them. */
@@ -133,4 +148,7 @@ export type ServiceRecord = {
   readonly quietMs: number
   /** The service counts as stuck only after it has stood still for this long. */
   readonly patienceMs: number
+  readonly halves?: readonly HalfDone[]
+  /** Results were missing at the end, so ordeal restarted the instances, and waited until nothing had moved for this long. */
+  readonly outboxWaitMs?: number
 }

@@ -16,15 +16,21 @@ const PARTITIONS = 3
 const PREPARE_MS = 30_000
 const REFRESH_MS = 250
 
-export async function connect(hosts: readonly string[], from: string, to: string | undefined): Promise<ServiceBroker> {
+export async function connect(
+  hosts: readonly string[],
+  from: string | undefined,
+  to: readonly string[],
+): Promise<ServiceBroker> {
   const cluster = new Cluster(hosts)
   const traffic = new Traffic()
-  let [inputs] = await Promise.all([prepare(cluster, from), to && prepare(cluster, to)])
+  const topics = [from ?? [], to].flat()
+  const results = to.map((topic) => resultsOf(cluster, topic))
+  let [inputs = []] = await Promise.all(topics.map((topic) => prepare(cluster, topic)))
   let refreshedAt = 0
   const inputAt = async (partition: number) => {
     if (performance.now() - refreshedAt > REFRESH_MS) {
       refreshedAt = performance.now()
-      inputs = await cluster.partitions(from)
+      inputs = await cluster.partitions(topics[0] as string)
     }
     return inputs.find(({ partitionIndex }) => partitionIndex === partition)
   }
@@ -38,7 +44,7 @@ export async function connect(hosts: readonly string[], from: string, to: string
       const target = await inputAt(partition).catch(() => undefined)
       return target !== undefined && send(cluster, traffic, input, target)
     },
-    results: resultsOf(cluster, to),
+    results: async (index) => results[index]?.() ?? { messages: [], isAtEnd: true },
     ...serviceView(cluster, traffic, from, to),
     leaderOf: (partition) => inputAt(partition).then((at) => (at && at.leaderId > 0 ? at.leaderId - 1 : undefined)),
     unsupported: () => (traffic.hasShareGroup ? 'a share group' : undefined),
@@ -107,7 +113,7 @@ function send(cluster: Cluster, traffic: Traffic, input: Message, target: Partit
   return cluster.at(leaderId, produce).catch((error) => (isRefused(error) ? false : Promise.reject(error)))
 }
 
-function resultsOf(cluster: Cluster, topic: string | undefined): ServiceBroker['results'] {
+function resultsOf(cluster: Cluster, topic: string): () => ReturnType<ServiceBroker['results']> {
   const messages: Message[] = []
   const offsets = new Map<number, number>()
   const advance = async (partition: Partition) => {
@@ -120,7 +126,7 @@ function resultsOf(cluster: Cluster, topic: string | undefined): ServiceBroker['
     return read.unread === 0
   }
   return async () => {
-    const partitions = topic === undefined ? [] : await cluster.partitions(topic)
+    const partitions = await cluster.partitions(topic)
     const ends = await Promise.all(partitions.map(advance))
     return { messages: [...messages], isAtEnd: ends.every(Boolean) }
   }

@@ -35,23 +35,26 @@ export function topicView(hosts: () => readonly string[], topic: string): TopicV
 export function serviceView(
   cluster: Cluster,
   traffic: Traffic,
-  from: string,
-  to: string | undefined,
+  from: string | undefined,
+  to: readonly string[],
 ): Pick<ServiceBroker, 'backlog' | 'leftovers'> {
-  const starts = startsOf(cluster, from)
+  // Without an input, the first topic of results must be whole, but nothing in it is due.
+  const main = from ?? (to[0] as string)
+  const starts = startsOf(cluster, main)
   async function look(): Promise<Survey> {
     const groups = await Promise.all([...traffic.groups].map(([id, { topics }]) => commitsOf(cluster, id, topics)))
     const isUsed = ({ topic, topicId }: Partition) =>
       traffic.written.has(topic) || traffic.written.has(topicId) || readersOf(topic, groups).length > 0
-    const found = await survey(cluster, from, groups, isUsed)
-    return { ...found, related: found.related.filter(({ topic }) => topic !== to) }
+    const found = await survey(cluster, main, groups, isUsed)
+    return { ...found, related: found.related.filter(({ topic }) => !to.includes(topic)) }
   }
   return {
-    backlog: async () => countDue(await look()),
+    backlog: async () => countDue({ ...(await look()), ...(from === undefined && { own: [] }) }),
     async leftovers() {
       const found = await look()
       const { messages, elsewhere, unsettled } = await read(found, await starts)
       if (unsettled !== undefined) throw new Error(unsettled)
+      if (from === undefined) return elsewhere
       const readers = readersOf(from, found.groups)
       const due = messages.filter(
         ({ passedBy }) => readers.length === 0 || readers.some(({ id }) => !passedBy?.includes(id)),

@@ -19,29 +19,36 @@ const RETRY_MS = 100
 const DECLARE_MS = 120_000
 const NOT_FOUND_TRIES = 20
 
-export function serviceBroker(hosts: readonly string[], from: AmqpPlace, to: AmqpPlace | undefined): ServiceBroker {
+export function serviceBroker(
+  hosts: readonly string[],
+  from: AmqpPlace | undefined,
+  to: readonly AmqpPlace[],
+): ServiceBroker {
   const nodes = new Brokers(() => hosts.map((address, i) => ({ name: `n${i + 1}`, address })))
   const usage = new Usage(from, to, (declaration) => declare(nodes, declaration))
-  const [exchange, key] = from.kind === 'queue' ? ['', from.name] : [from.name, from.key ?? '']
+  const [exchange, key] = from?.kind === 'exchange' ? [from.name, from.key ?? ''] : ['', from?.name ?? '']
   // If inputs and results share an exchange, a copy of an input must not pass for its result.
   const isResult = ({ fields }: Delivery) => fields.exchange !== exchange || fields.routingKey !== key
-  const results = usage.resultQueue === undefined ? undefined : new QueueReader(nodes, usage.resultQueue, isResult)
+  const results = usage.outputs.map(({ queue }) => new QueueReader(nodes, queue, isResult))
   return {
     addresses: hosts.map((host) => ({ host, port: CLIENT_PORT })),
     partitions: 1,
     partitionOf: () => 0,
     send: (input) => send(nodes, exchange, key, input),
-    results: async () => results?.read() ?? { messages: [], isAtEnd: true },
+    results: async (index) => results[index]?.read() ?? { messages: [], isAtEnd: true },
     ...serviceView(nodes, usage),
     async leaderOf() {
-      const isInput = (name: string) => (from.kind === 'queue' ? name === from.name : usage.consumed.has(name))
+      const named = from === undefined ? usage.outputs[0]?.queue : from.name
+      const isFollowed = (name: string) => (from?.kind === 'exchange' ? usage.consumed.has(name) : name === named)
       const all = await nodes.ask((host, deadlineMs) => queues(host, deadlineMs))
-      return nodes.leaderPosition(all.find(({ name, exclusive }) => isInput(name) && !exclusive))
+      return nodes.leaderPosition(all.find(({ name, exclusive }) => isFollowed(name) && !exclusive))
     },
     // A node that is killed too early forgets a new queue's log (docs/findings/rabbitmq-young-queue.md).
     awaitStored: () => sleep(usage.declaredMs + STORES_QUEUES_WITHIN_MS - performance.now()),
     follow: () => ({ reader: () => new AmqpReader(usage), expire: async () => [] }),
-    habits: () => [...(results?.sawTransient ? usage.habits.add('transient') : usage.habits)],
+    habits: () => [
+      ...(results.some(({ sawTransient }) => sawTransient) ? usage.habits.add('transient') : usage.habits),
+    ],
     deliveryLimit: () => usage.deliveryLimit,
     notChecked: () =>
       [...usage.declaredOnQuestion].map(
@@ -49,7 +56,7 @@ export function serviceBroker(hosts: readonly string[], from: AmqpPlace, to: Amq
           `Ordeal declared ${queue} as a quorum queue when the service asked whether it exists. ` +
           "If the service declares a missing queue itself, that queue's durability was not tested.",
       ),
-    close: async () => void (await Promise.all([nodes.close(), results?.close()])),
+    close: async () => void (await Promise.all([nodes.close(), ...results.map((each) => each.close())])),
   }
 }
 

@@ -36,6 +36,10 @@ export const rabbitmqServices: ServiceSupport = {
   checkPlace: parsePlace,
   async connect(hosts, from, to) {
     const { serviceBroker } = await import('./broker.ts')
-    return serviceBroker(hosts, parsePlace('--from', from), to === undefined ? undefined : parsePlace('--to', to))
+    return serviceBroker(
+      hosts,
+      from === undefined ? undefined : parsePlace('--from', from),
+      to.map((place) => parsePlace('--to', place)),
+    )
   },
 }

@@ -46,13 +46,13 @@ export function queuesOf(usage: Usage, [queues, bindings, exchanges]: Topology):
   const deadLetterTargets = new Set(own.flatMap(targets))
   return queues
     .filter(({ name, exclusive }) => own.includes(name) && !exclusive)
-    .filter(({ name }) => name !== usage.resultQueue && !name.startsWith(OWN_QUEUES))
+    .filter(({ name }) => !usage.isResultQueue(name) && !name.startsWith(OWN_QUEUES))
     .map((queue) => ({ ...queue, kind: kindOf(queue.name), targets: targets(queue.name) }))
 }
 
 /** Returns a queue, and after it those with its retries and dead letters, for an application whose requests are not known. */
 export function queuesAround(name: string, topology: Topology): readonly ServiceQueue[] {
-  const usage = new Usage({ kind: 'queue', name }, undefined, async () => true)
+  const usage = new Usage({ kind: 'queue', name }, [], async () => true)
   const [queues] = topology
   for (const queue of queues) usage.used.queue.add(queue.name)
   const all = queuesOf(usage, topology)

@@ -9,6 +9,7 @@ const QUORUM = { durable: true, arguments: { 'x-queue-type': 'quorum' } }
 /** This is the default of quorum queues since RabbitMQ 4.0. */
 const USUAL_DELIVERY_LIMIT = 20
 
+type Output = AmqpPlace & { readonly queue: string }
 type Declaration = (channel: Channel) => Promise<unknown>
 /** The request must wait for this promise, if there is one. */
 type Wait = Promise<void> | undefined
@@ -20,13 +21,13 @@ export class Usage {
   /** Ordeal declared these queues when the service asked whether they exist. */
   readonly declaredOnQuestion = new Set<string>()
   readonly exchangeTypes = new Map(['direct', 'fanout', 'headers'].map((type) => [`amq.${type}`, type]))
-  readonly resultQueue: string | undefined
+  /** Each place of `--to` has a queue from which ordeal reads its results. */
+  readonly outputs: readonly Output[]
   readonly hasOutputs: boolean
   setsExpiration = false
   /** No queue was declared for the first time after this moment. */
   declaredMs = Number.NEGATIVE_INFINITY
   readonly #from: AmqpPlace | undefined
-  readonly #to: AmqpPlace | undefined
   readonly #declare: (declaration: Declaration) => Promise<boolean>
   readonly #declared = { queue: new Map<string, Wait>(), exchange: new Map<string, Wait>() }
   readonly #boundKeys = new Map<string, Wait>()
@@ -37,14 +38,16 @@ export class Usage {
   /** `declare` never rejects, and resolves with false if it should be tried again at the next use. Without `from`, every queue is an input. */
   constructor(
     from: AmqpPlace | undefined,
-    to: AmqpPlace | undefined,
+    to: readonly AmqpPlace[],
     declare: (declaration: Declaration) => Promise<boolean>,
   ) {
     this.#from = from
-    this.#to = to
     this.#declare = declare
-    this.resultQueue = to?.kind === 'exchange' ? OWN_QUEUES + randomUUID() : to?.name
-    this.hasOutputs = from === undefined || to !== undefined
+    this.outputs = to.map((each) => ({
+      ...each,
+      queue: each.kind === 'exchange' ? OWN_QUEUES + randomUUID() : each.name,
+    }))
+    this.hasOutputs = from === undefined || to.length > 0
     if (from === undefined) return
     this.#inputs[from.kind].add(from.name)
     this.used[from.kind].add(from.name)
@@ -56,10 +59,14 @@ export class Usage {
     return Math.min(...[...this.consumed].map((queue) => this.#deliveryLimits.get(queue) ?? USUAL_DELIVERY_LIMIT))
   }
 
+  isResultQueue(name: string): boolean {
+    return this.outputs.some(({ queue }) => queue === name)
+  }
+
   declareQueue(name: string, lasts: boolean, deliveryLimit?: number): void {
     if (deliveryLimit !== undefined) this.#deliveryLimits.set(name, deliveryLimit)
     if (!lasts) this.#transient.add(name)
-    if (!lasts && name === this.resultQueue) this.habits.add('transient')
+    if (!lasts && this.isResultQueue(name)) this.habits.add('transient')
     if (this.#declared.queue.has(name)) return
     this.#declared.queue.set(name, undefined)
     this.used.queue.add(name)
@@ -71,12 +78,12 @@ export class Usage {
     this.used.exchange.add(name)
     this.exchangeTypes.set(name, type)
     // A restart may have removed the exchange, and ordeal's bindings with it.
-    if (!isDurable && name === this.#to?.name) this.#boundKeys.clear()
+    if (!isDurable && this.outputs.some((to) => to.name === name)) this.#boundKeys.clear()
   }
 
   use(kind: AmqpPlace['kind'], name: string): Wait {
     this.used[kind].add(name)
-    if (![this.#from, this.#to].some((place) => place?.kind === kind && place.name === name)) return undefined
+    if (![this.#from, ...this.outputs].some((place) => place?.kind === kind && place.name === name)) return undefined
     return this.#once(this.#declared[kind], name, (channel) =>
       kind === 'queue' ? this.#assertQueue(channel, name) : channel.assertExchange(name, 'topic'),
     )
@@ -107,16 +114,18 @@ export class Usage {
 
   publish(exchange: string, routingKey: string): Wait {
     const declared = exchange === '' ? this.use('queue', routingKey) : this.use('exchange', exchange)
-    const [to, queue = ''] = [this.#to, this.resultQueue]
+    return this.outputs.map((to) => this.#bindResults(to, routingKey, declared)).reduce(both, declared)
+  }
+
+  #bindResults({ queue, ...to }: Output, routingKey: string, declared: Wait): Wait {
     // A publish to another place may reach the exchange too, through a binding or as a dead letter.
-    if (to?.kind !== 'exchange' || !this.#declared.exchange.has(to.name)) return declared
+    if (to.kind !== 'exchange' || !this.#declared.exchange.has(to.name)) return undefined
     // A direct exchange has no wildcard, so each routing key needs a binding.
     const key = to.key ?? (this.exchangeTypes.get(to.name) === 'direct' ? routingKey : '#')
-    const bound = this.#once(this.#boundKeys, key, async (channel) => {
+    return this.#once(this.#boundKeys, `${queue} ${key}`, async (channel) => {
       await Promise.all([declared, this.#declared.queue.has(queue) || this.#assertQueue(channel, queue)])
       await channel.bindQueue(queue, to.name, key)
     })
-    return both(declared, bound)
   }
 
   async #assertQueue(channel: Channel, name: string): Promise<void> {

@@ -11,6 +11,7 @@ import { ignoredSettings } from '../../../systems/rabbitmq/service/ignored-setti
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const USUAL = { system: 'kafka', app: './billing {brokers}', from: 'orders', to: 'invoices' }
+const OF_REQUESTS = { app: './shop {port} {brokers}', from: 'POST /orders' }
 const scenarioOf = async (options) => (await loadRunPreparer({ ...USUAL, ...options })).prepareOffline(1).scenario
 
 it.each([
@@ -21,6 +22,13 @@ it.each([
   [{ app: `./billing {brokers} {relay:\${PGHOST}:5432}` }, 'before the shell expands anything'],
   [{ to: undefined }, 'either --to or --results'],
   [{ to: 'orders' }, 'would count as its own result'],
+  [{ to: ['invoices', 'orders'] }, 'would count as its own result'],
+  [{ to: ['invoices', 'a b'] }, 'is not a valid name'],
+  [{ from: 'POST /orders' }, 'to listen on {port}'],
+  [{ ...OF_REQUESTS, from: 'post /orders' }, 'a method in capitals'],
+  [{ ...OF_REQUESTS, from: 'POST http://localhost/orders' }, 'a path without a host'],
+  [{ ...OF_REQUESTS, to: undefined, results: 'cat rows' }, '--to must say where'],
+  [{ ...OF_REQUESTS, message: '{"sku": 1}' }, 'the text has no {id}'],
   [{ message: 'absent.json' }, 'there is no such file'],
   [{ set: ['acks=1'] }, 'would not reach your service'],
   [{ maxOutage: '5s' }, 'would not reach your service'],
@@ -47,6 +55,17 @@ it.each(['kafka', 'rabbitmq'])(
     expect(demandsOf(scenario)).toEqual(['run the command "./billing {brokers}"', 'run the command "cat rows"'])
   },
 )
+
+it('stores a request and several results, and repeats them from its replay command', async () => {
+  const given = { ...OF_REQUESTS, from: 'PUT /orders/{id}', message: '{"sku": 1}', results: 'cat rows' }
+  const scenario = await scenarioOf({ ...given, to: ['placed', 'audit', 'placed'] })
+  expect(scenario).toMatchObject({ ...given, to: 'placed', alsoTo: ['audit'] })
+  expect(await scenarioOf(replayOptions(scenario))).toMatchObject({ ...given, to: 'placed', alsoTo: ['audit'] })
+})
+
+it('stores one --to as a text, however it was given', async () => {
+  expect(await scenarioOf({ to: ['invoices'] })).toEqual(await scenarioOf({ to: 'invoices' }))
+})
 
 it("leaves the shell's own braces in a command", () => {
   expect(filledIn(`{port} \${port} {constructor} {"a":{port}}`, { port: '7' })).toBe(`7 \${port} {constructor} {"a":7}`)

@@ -43,7 +43,7 @@ function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd =
     habits: () => [],
   }
   const app = new App({ scenario: { rate: 20, nodes: 1, settings: {} }, servers: { nodes: [] } })
-  const inputs = new BrokerInputs(broker, options, app.signal)
+  const inputs = new BrokerInputs(broker, { ...(!options.results && { to: 'invoices' }), ...options }, app.signal)
   const { feed } = inputs
   app.feeds.push(feed)
   feed.rate = 20

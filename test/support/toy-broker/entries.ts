@@ -8,17 +8,27 @@ import { toyBroker, toyCluster, toyService } from './system.ts'
 
 /**
  * Starts a database that appends its rows to a file. A bare id is stored at once, and `put ID` at the next `commit`.
- * `has ID` asks for a row, and `mark ID` notes an id and says whether it was known.
+ * `has ID` asks for a row, and `mark ID` notes an id and says whether it was known. `queue ID` adds an id to the outbox at the next `commit`,
+ * `list` shows the outbox, `sent ID` takes an id out of it, and `drop` empties the database.
  */
 export async function toyDatabase(out) {
   const rows = join(out, 'rows')
   writeFileSync(rows, '')
   const marked = new Set()
+  const outbox = new Set()
   const server = createServer({ noDelay: true }, (socket) => {
-    const pending = []
+    const [pending, queued] = [[], []]
     const verbs = {
       put: (id) => pending.push(`${id}\n`) && 'ok',
-      commit: () => appendFileSync(rows, pending.splice(0).join('')) ?? 'ok',
+      queue: (id) => queued.push(id) && 'ok',
+      commit() {
+        appendFileSync(rows, pending.splice(0).join(''))
+        for (const id of queued.splice(0)) outbox.add(id)
+        return 'ok'
+      },
+      list: () => `ok ${[...outbox].join(' ')}`,
+      sent: (id) => String(outbox.delete(id)),
+      drop: () => outbox.clear() ?? writeFileSync(rows, '') ?? 'ok',
       has: (id) => (readFileSync(rows, 'utf8').includes(id) ? 'yes' : 'no'),
       mark: (id) => (marked.has(id) ? 'known' : marked.add(id) && 'new'),
     }

@@ -81,6 +81,10 @@ function serve(isFirst) {
         () => send('A', id),
         () => (style === 'requeues' ? send('N', id) : process.exit(1)),
       )
+    if (style === 'skips-known' || style === 'publishes-again')
+      return ask(`has ${id}`)
+        .then((has) => (has === 'yes' ? style === 'publishes-again' : store(id)))
+        .then((publishes) => send(publishes ? 'P' : 'A', id))
     if (style === 'file') return appendFile(file, `${id}\n`, () => send('A', id))
     if (style === 'ignores-errors') return insert(id).on('close', () => send('A', id))
     if (style === 'early-ack') send('A', id)

@@ -1,7 +1,7 @@
 /**
  * A queue in the test's own process, against which `--app` runs without containers. A service sends S to subscribe, P to publish, A to
  * acknowledge, and D or W to move an input to the dead letters or to another queue. It gets I for an input, R for a redelivery and C for a confirm.
- * J rejects an input, N requeues it, and T publishes a copy that comes later. The queue drops an input at its delivery limit.
+ * Q publishes to a second queue of results. J rejects an input, N requeues it, and T publishes a copy that comes later. The queue drops an input at its delivery limit.
  * Even and odd ids form two partitions. L subscribes as S does, but skips what waits in a partition that has never had an acknowledgement.
  */
 import { once } from 'node:events'
@@ -13,7 +13,10 @@ import { defineSystem } from '../../../harness/index.ts'
 
 export const toyService = (style) => `'${process.execPath}' '${import.meta.dirname}/service.mjs' {brokers} ${style}`
 
-const KINDS = { S: 'consume', L: 'consume', P: 'outputs', T: 'outputs', A: 'commits' }
+export const toyWebService = (style, relay) =>
+  `'${process.execPath}' '${import.meta.dirname}/web.mjs' {brokers} ${style} {port} ${relay}`
+
+const KINDS = { S: 'consume', L: 'consume', P: 'outputs', Q: 'outputs', T: 'outputs', A: 'commits' }
 const messageOf = (id) => ({ body: Buffer.from(id), headers: {} })
 const SETTLES = { A: 'acknowledged', J: 'rejected', N: 'requeued' }
 const reader = {
@@ -30,7 +33,7 @@ const RETRY_MS = 1_000
 const partitionOf = (id) => Number(String(id)) % 2
 
 async function connect() {
-  const [ready, lists, consumers] = [[], { P: [], D: [], W: [] }, new Map()]
+  const [ready, lists, consumers] = [[], { P: [], Q: [], D: [], W: [] }, new Map()]
   const sizes = [0, 0]
   const committed = new Set()
   const deliveries = new Map()
@@ -80,7 +83,7 @@ async function connect() {
       deliver()
       return true
     },
-    results: async () => ({ messages: [...lists.P], isAtEnd: true }),
+    results: async (index = 0) => ({ messages: [...lists['PQ'[index]]], isAtEnd: true }),
     backlog: async () => ready.length,
     leftovers: async () => [
       { place: 'the queue orders', kind: 'due', messages: ready.map(messageOf) },

@@ -23,8 +23,10 @@ function service(from = 'in', to = 'out') {
     assertExchange: async (name, type) => calls.push(`${type} ${name}`),
     bindQueue: async (_, exchange, key) => calls.push(`bind ${exchange} ${key}`),
   }
-  const usage = new Usage(parsePlace('--from', from), parsePlace('--to', to), (declare) =>
-    declare(channel).then(() => true),
+  const usage = new Usage(
+    parsePlace('--from', from),
+    [to].flat().map((each) => parsePlace('--to', each)),
+    (declare) => declare(channel).then(() => true),
   )
   const reader = new AmqpReader(usage)
   reader.read(Buffer.from('AMQP\0\0\x09\x01'))

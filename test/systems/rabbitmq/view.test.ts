@@ -35,7 +35,7 @@ function broker(queues, used = []) {
     connection,
     host: '127.0.0.1',
   }
-  const usage = new Usage({ kind: 'queue', name: 'in' }, undefined, async () => true)
+  const usage = new Usage({ kind: 'queue', name: 'in' }, [], async () => true)
   for (const name of used) usage.use('queue', name)
   return { ...serviceView(nodes, usage), open }
 }

@@ -23,7 +23,7 @@ function service({ groups = [], written = [], headers = {}, unread = 0, lastGone
     groups: new Map(groups.map((group, id) => [id, { topics: new Set(Object.keys(group)) }])),
     written: new Set(['invoices', ...written]),
   }
-  return serviceView(cluster, traffic, 'orders', 'invoices')
+  return serviceView(cluster, traffic, 'orders', ['invoices'])
 }
 
 const beside = (topic, offset, headers = {}) => ({

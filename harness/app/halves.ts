@@ -1,0 +1,39 @@
+/** If inputs have results in several places, each must have all or none, even if it was never acknowledged. */
+import { listed } from '../core/listed.ts'
+import type { HalfDone } from '../core/results/service.ts'
+import { factsOf, HALVES, type HalfName, type Leftovers, ROWS } from '../core/service.ts'
+import type { Anomaly } from '../core/verdict.ts'
+import type { Ledger } from './ledger.ts'
+
+/** Returns the inputs after `afterId` that are proven to stay half done. Dead letters and inputs that still wait are not. */
+export function halvesOf(
+  ledger: Ledger,
+  afterId: number,
+  leftovers: Leftovers | undefined,
+  hasRows: boolean,
+): readonly HalfDone[] {
+  if (leftovers?.unsettled !== null) return []
+  const { placeOf } = factsOf(leftovers)
+  const begun = [...ledger.inputs.values()].filter(({ id, results, lacks }) => id > afterId && (results > 0 || lacks))
+  const halves = begun.filter(({ id, lacks }) => lacks && placeOf(id) === undefined)
+  const byName = Map.groupBy(halves, ({ lacks }): HalfName => {
+    if (!hasRows) return 'partial-events'
+    return lacks?.includes(ROWS) ? 'event-without-row' : 'row-without-event'
+  })
+  return [...byName].map(([name, inputs]) => ({ name, inputs: inputs.map(({ id }) => id), of: begun.length }))
+}
+
+export function halfAnomaly({ name, inputs }: HalfDone, ledger: Ledger): Anomaly {
+  const [first = 0] = inputs
+  const lacks = listed(ledger.inputs.get(first)?.lacks ?? [])
+  const all = inputs.length === 1 ? '' : `; ${inputs.length} inputs have ${HALVES[name]}`
+  return { name, sentence: `input ${first} has a result, but none in ${lacks}${all}`, ops: [] }
+}
+
+/** Says which results the inputs after `afterId` lack although they have others, if any do. */
+export function lackingText(ledger: Ledger, afterId: number): string | undefined {
+  const halves = ledger.missingBetween(afterId).flatMap(({ lacks }) => (lacks ? [lacks] : []))
+  if (halves.length === 0) return undefined
+  const inputs = halves.length === 1 ? '1 input' : `${halves.length} inputs`
+  return `${inputs} had a result, but none in ${[...new Set(halves.flat())].join(' or in ')}`
+}

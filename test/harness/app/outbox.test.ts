@@ -1,0 +1,95 @@
+/** Runs the end of a test on a service in memory that has rows and events, with a clock that skips every wait. */
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { App } from '../../../harness/app/app.ts'
+import { endService } from '../../../harness/app/ending.ts'
+import { Feed } from '../../../harness/app/feed.ts'
+import { halvesOf } from '../../../harness/app/halves.ts'
+import { Trails } from '../../../harness/app/trails.ts'
+import { sleep } from '../../../harness/contracts/until.ts'
+
+function skipWaits() {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }).setTimerTickMode('nextTimerAsync')
+  onTestFinished(() => void vi.useRealTimers())
+}
+
+/** The first request gets no answer, and its event comes `lateMs` after a restart. Later events come at once, unless the restart breaks the service. */
+async function ended({ lateMs, comesApart, quiet = 'auto', breaks = false, places = [] }) {
+  skipWaits()
+  const scenario = { from: 'POST /orders', to: 'placed', results: 'rows', rate: 5, settings: { quiet } }
+  const app = new App({ scenario, servers: { nodes: [] } })
+  app.quietMs = 10_000
+  const rows = []
+  let restartedMs = Infinity
+  const hasEvent = (id) => id !== rows[0] || performance.now() > restartedMs + lateMs
+  const inputs = {
+    areRequests: true,
+    printed: { vanished: 0, mayBeUnread: new Set() },
+    inputsIn: () => [rows[0]],
+    send: async (id) => ({ type: !(breaks && restartedMs < Infinity) && rows.push(id) > 1 ? 'ok' : 'info' }),
+    results: async () => ({
+      ids: rows.filter(hasEvent),
+      lacking: new Map(rows.flatMap((id) => (hasEvent(id) ? [] : [[id, ['placed']]]))),
+      isAtEnd: true,
+    }),
+  }
+  const feed = new Feed(inputs, app.signal)
+  const start = async () => (restartedMs = performance.now())
+  app.instances.push({ listens: true, startedMs: 0, connections: 0, start, shutDown() {}, kill() {} })
+  feed.rate = 5
+  const running = Promise.allSettled([feed.run(), feed.followResults(500)])
+  onTestFinished(() => app.stop().then(() => running))
+  await sleep(1_000)
+  feed.rate = 0
+  const broker = { backlog: async () => 0, leftovers: async () => places }
+  const rest = { signal: app.signal, start: { consumers: 1, timeMs: 0 }, patienceMs: 5_000, ignoredSettings: [] }
+  const service = { app, feed, inputs, broker, comesApart, ...rest }
+  const leftovers = await endService(service, 0, true)
+  const halves = halvesOf(feed.ledger, 0, leftovers, true).map(({ name }) => name)
+  return { halves, waitMs: service.outboxWaitMs, unsettled: leftovers.unsettled }
+}
+
+it.each([
+  ['is sent at a restart', { lateMs: 5_000 }, [], 10_000],
+  ['never comes', { lateMs: Infinity }, ['row-without-event'], 10_000],
+  ['comes from a poller after 100 s', { lateMs: 100_000, comesApart: true }, [], 120_000],
+  ['never comes from a poller', { lateMs: Infinity, comesApart: true }, ['row-without-event'], 120_000],
+  [
+    "outlasts the user's quiet time",
+    { lateMs: 100_000, comesApart: true, quiet: '10s' },
+    ['row-without-event'],
+    10_000,
+  ],
+  ['is a dead letter', { lateMs: Infinity, places: [{ place: 'dead', kind: 'dead', messages: [{}] }] }, [], 10_000],
+])('a row whose event %s', async (_, options, halves, waitMs) => {
+  expect(await ended(options)).toEqual({ halves, waitMs, unsettled: null })
+})
+
+it('proves nothing if the service does not work after the last restart', async () => {
+  expect(await ended({ lateMs: Infinity, breaks: true })).toMatchObject({
+    halves: [],
+    unsettled: 'new inputs had no results after the last restart',
+  })
+})
+
+it.each([
+  ['db brokers answer', true],
+  ['brokers db answer', true],
+  ['db answer brokers', false],
+  ['db pause brokers answer', false],
+  ['db brokers db answer', false],
+  ['db answer', false],
+])('the steps "%s" show that the handler itself publishes the event: %s', (steps, isAtOnce) => {
+  skipWaits()
+  const id = 123_456_789
+  const trails = new Trails({ has: (each) => each === id, haveBegun: () => true })
+  trails.noteCall(id, 'app1', 'requested')
+  for (const step of steps.split(' '))
+    if (step === 'pause') vi.advanceTimersByTime(500)
+    else if (step === 'answer') trails.noteCall(id, 'app1', 'answered', '201')
+    else
+      trails
+        .tap('app1', step)
+        .trace({ kind: 'outputs' }, Buffer.from(`put ${id}`))
+        .note('passed')
+  expect(trails.isPublishedAtOnce(id)).toBe(isAtOnce)
+})

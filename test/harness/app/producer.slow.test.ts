@@ -1,0 +1,121 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, describe, it } from 'vitest'
+import { cluster, run, textReport } from '../../../harness/index.ts'
+import { toyDatabase } from '../../support/toy-broker/entries.ts'
+import { toyBroker, toyCluster, toyService, toyWebService } from '../../support/toy-broker/system.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+async function tested(style, steps, { isConsumer = false, ...options } = {}) {
+  const out = mkdtempSync(join(folder, 'out-'))
+  const { rows, relay } = await toyDatabase(out)
+  const { record, history } = await run({
+    system: toyBroker,
+    nodes: 1,
+    app: isConsumer ? toyService(`${style} - ${relay}`) : toyWebService(style, style === 'two-events' ? '' : relay),
+    from: isConsumer ? 'orders' : 'POST /orders/{id}',
+    message: '---\nx-shop: toy\n---\n{"id": {id}}',
+    to: 'placed',
+    results: `cat '${rows}'`,
+    nemesis: `service-steps:${steps}`,
+    rate: 30,
+    stallTime: '300ms',
+    settings: { quiet: '2s', outage: '1s' },
+    out,
+    ...options,
+  })
+  const text = textReport(record, history, {})
+  return {
+    ...record,
+    names: record.results.flatMap(({ anomalies }) => [...new Set(anomalies.map(({ name }) => name))]).sort(),
+    mistakes: [...new Set(record.app.steps.flatMap(({ causes = [] }) => causes.map(({ mistake }) => mistake)))],
+    text: text.replace(/\s+/g, ' '),
+    page: readFileSync(join(out, 'latest', 'report.html'), 'utf8'),
+  }
+}
+
+describe.concurrent('a service that takes requests', { timeout: 120_000 }, () => {
+  it.for([
+    ['outbox', 'disconnect+kill-before-output+kill-before-commit+shutdown+refuse-outputs+kill-brokers'],
+    ['slow-poller', 'refuse-outputs+kill-before-commit'],
+    ['errors', 'kill-before-commit'],
+  ])('is valid as %s under %s', async ([style, steps], { expect }) => {
+    const { verdict, reasons } = await tested(style, steps)
+    expect({ verdict, reasons }).toMatchObject({ verdict: 'valid' })
+  })
+
+  it.for([
+    ['row-first', ['row-without-event'], 'dual-write', 'a row but no event'],
+    ['event-first', ['event-without-row'], 'publishes-first', 'an event but no row'],
+    ['clears-early', ['lost-input', 'row-without-event'], 'clears-outbox-early', 'only after the broker has confirmed'],
+  ])('as %s has %j because of %s', async ([style, names, mistake, words], { expect }) => {
+    const result = await tested(style, 'kill-before-output')
+    expect(result).toMatchObject({ names, mistakes: [mistake], text: expect.stringContaining(words) })
+    expect(result.text).toContain(
+      'Every instance had restarted, later inputs had had their results, and nothing had moved for 2.0 s',
+    )
+    expect(result.page).toContain('title="client to app')
+  })
+
+  it('loses inputs if it answers before its event is stored', async ({ expect }) => {
+    const { names, mistakes, text } = await tested('answers-first', 'refuse-outputs', { results: undefined })
+    expect({ names, mistakes }).toEqual({ names: ['lost-input'], mistakes: ['early-answer'] })
+    expect(text).not.toMatch(/acknowledge an input|consum/i)
+  })
+
+  it('must have an event in each place of --to, or in none', async ({ expect }) => {
+    const { names } = await tested('two-events', 'kill-before-output', { results: undefined, to: ['placed', 'audit'] })
+    expect(names).toEqual(['partial-events'])
+  })
+
+  it('gets no fault if its events are missing without one', async ({ expect }) => {
+    const { verdict, faults, text } = await tested('no-event', 'shutdown', { recoveryTime: '3s' })
+    expect({ verdict, faults }).toEqual({ verdict: 'unknown', faults: [] })
+    expect(text).toMatch(/without any fault, \d+ inputs had a result, but none in placed/i)
+  })
+
+  it('is unknown if it empties its database at each start', async ({ expect }) => {
+    const { verdict, text } = await tested('drops-tables', 'refuse-outputs')
+    expect(verdict).toBe('unknown')
+    expect(text).toContain('does not empty its database when it starts')
+  })
+
+  it('is refused with its answer if the first requests fail', async ({ expect }) => {
+    await expect(tested('outbox', 'shutdown', { from: 'POST /order', recoveryTime: '4s' })).rejects.toThrow(
+      'the service answered POST /order with status 404: no such page',
+    )
+  })
+
+  it('gets its cause under cluster(), where the test acknowledges each row', async ({ expect }) => {
+    const out = mkdtempSync(join(folder, 'out-'))
+    const { rows, relay } = await toyDatabase(out)
+    const { system, finalRead, idOf } = await toyCluster()
+    await using toy = await cluster(system, { nodes: 1, out, onMessage() {} })
+    const [app] = await toy.app(toyWebService('row-first', relay))
+    const send = (id) =>
+      fetch(`http://${toy.endpoint(app)}/orders/${id}`, {
+        method: 'POST',
+        headers: { 'x-shop': 'toy' },
+        body: `{"id": ${id}}`,
+      })
+    const placed = toy.messages('placed', { consumer: false, send, finalRead, finalReadOf: 'broker', idOf })
+    await toy.during('service-steps:kill-before-output')
+    for (const id of readFileSync(rows, 'utf8').match(/\d+/g)) placed.acknowledged(id)
+    expect(await toy.check({ within: '1s' }).then(() => 'valid', String)).toMatch(/in\s+separate\s+steps/)
+  })
+})
+
+it.concurrent.for([
+  ['skips-known', ['lost-input', 'row-without-event'], ['skips-unfinished']],
+  ['publishes-again', [], []],
+])(
+  'a consumer with a row and an event that %s has %j',
+  { timeout: 120_000 },
+  async ([style, names, mistakes], { expect }) => {
+    const verdict = names.length === 0 ? 'valid' : 'invalid'
+    expect(await tested(style, 'kill-before-output', { isConsumer: true })).toMatchObject({ verdict, names, mistakes })
+  },
+)
