@@ -29,7 +29,8 @@ export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
       (outboxWaitMs === undefined
         ? 'Nothing'
         : 'Every instance had restarted, later inputs had had their results, and nothing') +
-        ` had moved for ${seconds((outboxWaitMs ?? quietMs) * 1e6, 1)} when ordeal ended the service. If results can come later, as from an outbox, give --set quiet=TIME.`,
+        ` had moved for ${seconds((outboxWaitMs ?? quietMs) * 1e6, 1)} when ordeal ended the service. ` +
+        'If results can come later, as from an outbox, give --set quiet=TIME.',
     patience:
       steps.some(({ stuckNs }) => stuckNs !== undefined) &&
       `The service counted as stuck after ${formatDurationMs(patienceMs)}. If it can take longer to recover, give --recovery-time.`,

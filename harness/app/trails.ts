@@ -97,7 +97,7 @@ export class Trails {
     this.#note(input, { what, instance, ...(text && { text }) })
   }
 
-  /** True if the input's handler itself has published its event, and has noted it in no outbox. */
+  /** True if the input's handler itself has published its event, and has made too few requests to a database for an outbox. */
   isPublishedAtOnce(input: number): boolean {
     const [before, after] = aroundPublish(this.of(input))
     return (
@@ -106,7 +106,7 @@ export class Trails {
         ({ what, instance }) => what !== 'answered' && what !== 'acknowledged' && instance === after[0]?.instance,
       ) &&
       this.#timeOf(after[0]) - this.#timeOf(before.at(-1)) < AT_ONCE_MS &&
-      !showsOutbox(this.of(input))
+      this.of(input).filter(namesRow).length === 1
     )
   }
 

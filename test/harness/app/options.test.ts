@@ -1,12 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { filledIn } from '../../../harness/app/commands.ts'
+import { filledIn, startsUnmarkedContainer } from '../../../harness/app/commands.ts'
 import { idsIn } from '../../../harness/app/ids.ts'
 import { readTemplate } from '../../../harness/app/template.ts'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { cellOptions } from '../../../harness/suite/cell-options.ts'
+import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
 import { ignoredSettings } from '../../../systems/rabbitmq/service/ignored-settings.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
@@ -63,8 +65,21 @@ it('stores a request and several results, and repeats them from its replay comma
   expect(await scenarioOf(replayOptions(scenario))).toMatchObject({ ...given, to: 'placed', alsoTo: ['audit'] })
 })
 
+it('takes a list for `to` in a suite, and moves neither it nor the text of a message to the folder of the suite', () => {
+  const cell = { to: ['placed', 'audit'], message: '{"sku": 1}' }
+  expect(withPathsFromHere(cellOptions(cell), 'tests/shop.suite.yaml')).toEqual(cell)
+})
+
 it('stores one --to as a text, however it was given', async () => {
   expect(await scenarioOf({ to: ['invoices'] })).toEqual(await scenarioOf({ to: 'invoices' }))
+})
+
+it.each([
+  ['docker run --rm billing', true],
+  ['docker run --rm -e ORDEAL_INSTANCE billing', false],
+  ['./billing', false],
+])('knows whether `%s` starts a container that it cannot kill', (command, isUnmarked) => {
+  expect(startsUnmarkedContainer(command)).toBe(isUnmarked)
 })
 
 it("leaves the shell's own braces in a command", () => {

@@ -77,6 +77,8 @@ it.each([
   ['db answer brokers', false],
   ['db pause brokers answer', false],
   ['db brokers db answer', false],
+  ['db db brokers answer', false],
+  ['brokers answer', false],
   ['db answer', false],
 ])('the steps "%s" show that the handler itself publishes the event: %s', (steps, isAtOnce) => {
   skipWaits()

@@ -116,6 +116,16 @@ describe("the reader of a service's AMQP frames", () => {
     [[], 'out', [method(50, 10, ['in', 2]), consume('in')]],
     [['topic x', 'queue ordeal', 'bind x #'], 'exchange:x', [publish('x', 'a'), publish('x', 'b')]],
     [['queue ordeal', 'bind x a'], 'exchange:x', [method(40, 10, ['x', 'direct', 2]), publish('x', 'a')]],
+    [
+      ['queue a', 'queue b'],
+      ['a', 'b'],
+      [publish('', 'a'), publish('', 'b')],
+    ],
+    [
+      ['topic x', 'queue ordeal', 'queue ordeal', 'bind x a', 'bind x b'],
+      ['exchange:x:a', 'exchange:x:b'],
+      [publish('x', 'a')],
+    ],
   ])('declares only what is missing: %j', async (expected, to, frames) => {
     const { read, calls } = service('in', to)
     await read(...frames).at(-1).after

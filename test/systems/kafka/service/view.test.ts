@@ -2,7 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { serviceView } from '../../../../systems/kafka/service/view.ts'
 
 /** Every topic has one partition with three records. Each group lists its topics, with null where it has not committed. */
-function service({ groups = [], written = [], headers = {}, unread = 0, lastGone = -1, isrNodes = [1], unseen = [] }) {
+function service({
+  groups = [],
+  written = [],
+  headers = {},
+  unread = 0,
+  lastGone = -1,
+  isrNodes = [1],
+  unseen = [],
+  takesRequests = false,
+}) {
   const topics = new Set(['orders', 'invoices', 'foreign', ...written, ...unseen])
   const all = [...topics].map((topic) => ({ topic, partitionIndex: 0, isrNodes, replicaNodes: [1] }))
   const committed = (group) =>
@@ -23,7 +32,7 @@ function service({ groups = [], written = [], headers = {}, unread = 0, lastGone
     groups: new Map(groups.map((group, id) => [id, { topics: new Set(Object.keys(group)) }])),
     written: new Set(['invoices', ...written]),
   }
-  return serviceView(cluster, traffic, 'orders', ['invoices'])
+  return serviceView(cluster, traffic, takesRequests ? undefined : 'orders', ['invoices'])
 }
 
 const beside = (topic, offset, headers = {}) => ({
@@ -49,6 +58,7 @@ describe('the leftovers of a Kafka service', () => {
       ['3 dead'],
       0,
     ],
+    ['do not count the events of a service that takes requests', { takesRequests: true }, [], 0],
     ['do not take deadlines for dead letters', beside('deadlines'), ['3 other'], 0],
   ])('%s', async (_, state, expected, count) => {
     expect((await service(state).leftovers()).map(({ kind, messages }) => `${messages.length} ${kind}`)).toEqual(
