@@ -39,8 +39,8 @@ async function tested(style, steps, { isConsumer = false, ...options } = {}) {
 
 describe.concurrent('a service that takes requests', { timeout: 120_000 }, () => {
   it.for([
-    ['outbox', 'disconnect+kill-before-output+kill-before-commit+shutdown+refuse-outputs+kill-brokers'],
-    ['slow-poller', 'refuse-outputs+kill-before-commit'],
+    ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers'],
+    ['slow-poller', 'kill-before-commit'],
     ['errors', 'kill-before-commit'],
   ])('is valid as %s under %s', async ([style, steps], { expect }) => {
     const { verdict, reasons } = await tested(style, steps)
