@@ -8,7 +8,7 @@ import type { FollowedInstance, ServiceBroker } from '../contracts/service-suppo
 import { until, type Wait } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import { limitsInForce, logIsFull } from '../core/node-limits.ts'
-import type { ServicePoint } from '../core/results/service.ts'
+import { BROKERS, type ServicePoint } from '../core/results/service.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { UndoList } from '../runtime/host/cleanup.ts'
 import { startKeeper } from '../runtime/local/local-cluster.ts'
@@ -98,6 +98,12 @@ export class App {
 
   get takesRequests(): boolean {
     return this.feeds.some(({ inputs }) => inputs.areRequests)
+  }
+
+  /** True if the instances have published inputs to the brokers, and have consumed nothing. */
+  get onlyProduces(): boolean {
+    const publishes = this.trails.positions.values().some((all) => all.some(({ place }) => place === BROKERS))
+    return publishes && this.count('consume') === 0
   }
 
   get areResultsRelayed(): boolean {

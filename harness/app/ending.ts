@@ -8,7 +8,7 @@ import { couldHaveBeenKept, whyUnproven } from './setup.ts'
 import { awaitConsumers, awaitNewResults, awaitQuiet } from './waits.ts'
 
 /** A poller may be slow, or wait for the lock of a dead instance. */
-const POLLER_MS = 120_000
+export const POLLER_MS = 120_000
 const READ_MS = 90_000
 /** A broker that the last step has killed may need this long until its replicas are in sync. */
 const RETRIES = { withinMs: 60_000, everyMs: 2_000 }

@@ -37,6 +37,27 @@ async function tested(style, steps, { isConsumer = false, ...options } = {}) {
   }
 }
 
+async function underCluster(style, steps) {
+  const out = mkdtempSync(join(folder, 'out-'))
+  const { rows, relay } = await toyDatabase(out)
+  const { system, finalRead, idOf } = await toyCluster()
+  await using toy = await cluster(system, { nodes: 1, out, onMessage() {} })
+  const [app] = await toy.app(toyWebService(style, relay))
+  const send = (id) =>
+    fetch(`http://${toy.endpoint(app)}/orders/${id}`, {
+      method: 'POST',
+      headers: { 'x-shop': 'toy' },
+      body: `{"id": ${id}}`,
+    })
+  const placed = toy.messages('placed', { consumer: false, send, finalRead, finalReadOf: 'broker', idOf })
+  await toy.during(`service-steps:${steps}`)
+  for (const id of readFileSync(rows, 'utf8').match(/\d+/g)) placed.acknowledged(id)
+  return await toy.check({ within: '1s' }).then(
+    ({ record }) => ({ text: 'valid', record }),
+    (error) => ({ text: String(error).replace(/\s+/g, ' ') }),
+  )
+}
+
 describe.concurrent('a service that takes requests', { timeout: 120_000 }, () => {
   it.for([
     ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers'],
@@ -90,21 +111,15 @@ describe.concurrent('a service that takes requests', { timeout: 120_000 }, () =>
   })
 
   it('gets its cause under cluster(), where the test acknowledges each row', async ({ expect }) => {
-    const out = mkdtempSync(join(folder, 'out-'))
-    const { rows, relay } = await toyDatabase(out)
-    const { system, finalRead, idOf } = await toyCluster()
-    await using toy = await cluster(system, { nodes: 1, out, onMessage() {} })
-    const [app] = await toy.app(toyWebService('row-first', relay))
-    const send = (id) =>
-      fetch(`http://${toy.endpoint(app)}/orders/${id}`, {
-        method: 'POST',
-        headers: { 'x-shop': 'toy' },
-        body: `{"id": ${id}}`,
-      })
-    const placed = toy.messages('placed', { consumer: false, send, finalRead, finalReadOf: 'broker', idOf })
-    await toy.during('service-steps:kill-before-output')
-    for (const id of readFileSync(rows, 'utf8').match(/\d+/g)) placed.acknowledged(id)
-    expect(await toy.check({ within: '1s' }).then(() => 'valid', String)).toMatch(/in\s+separate\s+steps/)
+    const { text } = await underCluster('row-first', 'kill-before-output')
+    expect(text).toMatch(/in separate steps/)
+    expect(text).toContain('restarted its instances, sent further messages, and waited up to 1s more')
+  })
+
+  it('is valid under cluster() if its outbox sends an event again only after a restart', async ({ expect }) => {
+    const { text, record } = await underCluster('republishes', 'kill-before-commit')
+    expect(text).toBe('valid')
+    expect(record.notChecked.join()).toContain('did not compare the rows of your application with its events')
   })
 })
 

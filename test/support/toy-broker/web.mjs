@@ -41,6 +41,8 @@ async function poll() {
   for (; ; await sleep(style === 'slow-poller' ? 700 : 20))
     for (const id of (await session('list')).match(/\d{9}/g) ?? []) {
       if (!own.has(id) && !(inherited.includes(id) && performance.now() > unlockedMs)) continue
+      // As after a send that has failed, some events wait for the next start.
+      if (style === 'republishes' && id % 5 === 0 && own.has(id)) continue
       const confirmed = publish(id)
       if (style !== 'clears-early') await confirmed
       await session(`sent ${id}`)
