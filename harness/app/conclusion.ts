@@ -12,7 +12,7 @@ import type { Observed } from '../observers/run-observer.ts'
 import { blameSteps } from './blame.ts'
 import type { Calm } from './calm-phase.ts'
 import { FOR_CONTAINERS } from './commands.ts'
-import { halfAnomaly, halvesOf } from './halves.ts'
+import { halfAnomaly, halfDoubts, halvesOf } from './halves.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
 import type { ServiceTest } from './service-test.ts'
@@ -48,7 +48,9 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
     ...(stuckNs === undefined ? [] : [stuck(stuckNs, patienceMs)]),
   ]
   const doubts =
-    calm.doubt === undefined ? [...setupDoubts(service), ...steps.doubts] : [withPlaces(calm.doubt, tested)]
+    calm.doubt === undefined
+      ? [...setupDoubts(service), ...steps.doubts, ...halfDoubts(feed.ledger, load.afterId, load.leftovers)]
+      : [withPlaces(calm.doubt, tested)]
   return {
     fields: { app },
     warnings: calm.doubt === undefined ? warningsOf(tested, app) : outlivedWarning(tested),

@@ -1,4 +1,5 @@
 /** If inputs have results in several places, each must have all or none, even if it was never acknowledged. */
+import { because, type Doubt } from '../core/doubts/doubt.ts'
 import { listed } from '../core/listed.ts'
 import type { HalfDone } from '../core/results/service.ts'
 import { factsOf, HALVES, type HalfName, type Leftovers, ROWS } from '../core/service.ts'
@@ -21,6 +22,18 @@ export function halvesOf(
     return lacks?.includes(ROWS) ? 'event-without-row' : 'row-without-event'
   })
   return [...byName].map(([name, inputs]) => ({ name, inputs: inputs.map(({ id }) => id), of: begun.length }))
+}
+
+/** The history owes nothing to an input that was never acknowledged, so its checker cannot doubt one that is half done and may still wait. */
+export function halfDoubts(ledger: Ledger, afterId: number, leftovers: Leftovers | undefined): readonly Doubt[] {
+  if (leftovers?.unsettled !== null) return []
+  const { placeOf, isDeadLetter } = factsOf(leftovers)
+  const half = ledger
+    .missingBetween(afterId)
+    .find(({ id, isAccepted }) => !isAccepted && !isDeadLetter(id) && placeOf(id))
+  if (half === undefined) return []
+  const sentence = `input ${half.id} has a result, but none in ${listed(half.lacks ?? [])}, and may still wait in ${placeOf(half.id)}`
+  return [because('delivery-pending', sentence)]
 }
 
 export function halfAnomaly({ name, inputs }: HalfDone, ledger: Ledger): Anomaly {

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { App } from '../../../harness/app/app.ts'
 import { endService } from '../../../harness/app/ending.ts'
 import { Feed } from '../../../harness/app/feed.ts'
-import { halvesOf } from '../../../harness/app/halves.ts'
+import { halfDoubts, halvesOf } from '../../../harness/app/halves.ts'
 import { Trails } from '../../../harness/app/trails.ts'
 import { sleep } from '../../../harness/contracts/until.ts'
 
@@ -45,7 +45,8 @@ async function ended({ lateMs, comesApart, quiet = 'auto', breaks = false, place
   const service = { app, feed, inputs, broker, comesApart, ...rest }
   const leftovers = await endService(service, 0, true)
   const halves = halvesOf(feed.ledger, 0, leftovers, true).map(({ name }) => name)
-  return { halves, waitMs: service.outboxWaitMs, unsettled: leftovers.unsettled }
+  const doubts = halfDoubts(feed.ledger, 0, leftovers).map(({ sentence }) => sentence)
+  return { halves, doubts, waitMs: service.outboxWaitMs, unsettled: leftovers.unsettled }
 }
 
 it.each([
@@ -61,7 +62,15 @@ it.each([
   ],
   ['is a dead letter', { lateMs: Infinity, places: [{ place: 'dead', kind: 'dead', messages: [{}] }] }, [], 10_000],
 ])('a row whose event %s', async (_, options, halves, waitMs) => {
-  expect(await ended(options)).toEqual({ halves, waitMs, unsettled: null })
+  expect(await ended(options)).toEqual({ halves, doubts: [], waitMs, unsettled: null })
+})
+
+it('is in doubt about a request without an answer whose event may still wait at the broker', async () => {
+  const places = [{ place: 'the queue parked', kind: 'other', messages: [{}] }]
+  expect(await ended({ lateMs: Infinity, places })).toMatchObject({
+    halves: [],
+    doubts: [expect.stringContaining('none in placed, and may still wait in the queue parked')],
+  })
 })
 
 it('proves nothing if the service does not work after the last restart', async () => {
