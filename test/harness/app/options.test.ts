@@ -7,7 +7,7 @@ import { readTemplate } from '../../../harness/app/template.ts'
 import { replayOptions } from '../../../harness/core/replay-command.ts'
 import { demandsOf } from '../../../harness/plugins/demands.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
-import { cellOptions } from '../../../harness/suite/cell-options.ts'
+import { cellOptions, combined } from '../../../harness/suite/cell-options.ts'
 import { withPathsFromHere } from '../../../harness/suite/suite-file.ts'
 import { ignoredSettings } from '../../../systems/rabbitmq/service/ignored-settings.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
@@ -23,6 +23,7 @@ it.each([
   [{ app: './billing {brokers} {relay:5432}' }, 'not a host with a port'],
   [{ app: `./billing {brokers} {relay:\${PGHOST}:5432}` }, 'before the shell expands anything'],
   [{ to: undefined }, 'either --to or --results'],
+  [{ to: [] }, 'either --to or --results'],
   [{ to: 'orders' }, 'would count as its own result'],
   [{ to: ['invoices', 'orders'] }, 'would count as its own result'],
   [{ to: ['invoices', 'a b'] }, 'is not a valid name'],
@@ -68,6 +69,11 @@ it('stores a request and several results, and repeats them from its replay comma
 it('takes a list for `to` in a suite, and moves neither it nor the text of a message to the folder of the suite', () => {
   const cell = { to: ['placed', 'audit'], message: '{"sku": 1}' }
   expect(withPathsFromHere(cellOptions(cell), 'tests/shop.suite.yaml')).toEqual(cell)
+})
+
+it("lets a cell's `to` replace the suite's, and not add to it", () => {
+  const suite = cellOptions({ to: ['placed', 'audit'] })
+  for (const to of ['billed', ['billed']]) expect(combined(suite, cellOptions({ to }))).toEqual({ to })
 })
 
 it('stores one --to as a text, however it was given', async () => {
