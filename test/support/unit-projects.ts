@@ -31,6 +31,7 @@ const OWN_PROCESS = [
   'test/harness/app/producer.slow.test.ts',
   'test/harness/app/runs.slow.test.ts',
   'test/harness/app/same-damage.slow.test.ts',
+  'test/harness/app/wrapper.slow.test.ts',
   'test/harness/cli/workload-settings.slow.test.ts',
   'test/harness/execute/check-new-client.slow.test.ts',
   'test/harness/execute/try-risks.slow.test.ts',
