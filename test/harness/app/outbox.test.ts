@@ -13,17 +13,26 @@ function skipWaits() {
 }
 
 /** The first request gets no answer, and its event comes `lateMs` after a restart. Later events come at once, unless the restart breaks the service. */
-async function ended({ lateMs, comesApart, quiet = 'auto', breaks = false, places = [] }) {
+async function ended({
+  lateMs,
+  comesApart,
+  quiet = 'auto',
+  breaks = false,
+  places = [],
+  vanished = 0,
+  dropsLast = false,
+}) {
   skipWaits()
   const scenario = { from: 'POST /orders', to: 'placed', results: 'rows', rate: 5, settings: { quiet } }
   const app = new App({ scenario, servers: { nodes: [] } })
   app.quietMs = 10_000
   const rows = []
   let restartedMs = Infinity
-  const hasEvent = (id) => id !== rows[0] || performance.now() > restartedMs + lateMs
+  let dropped = 0
+  const hasEvent = (id) => id !== dropped && (id !== rows[0] || performance.now() > restartedMs + lateMs)
   const inputs = {
     areRequests: true,
-    printed: { vanished: 0, mayBeUnread: new Set() },
+    printed: { vanished, mayBeUnread: new Set() },
     inputsIn: () => [rows[0]],
     send: async (id) => ({ type: !(breaks && restartedMs < Infinity) && rows.push(id) > 1 ? 'ok' : 'info' }),
     results: async () => ({
@@ -34,7 +43,10 @@ async function ended({ lateMs, comesApart, quiet = 'auto', breaks = false, place
   }
   const feed = new Feed(inputs, app.signal)
   const start = async () => (restartedMs = performance.now())
-  app.instances.push({ listens: true, startedMs: 0, connections: 0, start, shutDown() {}, kill() {} })
+  const shutDown = () => {
+    if (dropsLast && restartedMs < Infinity) dropped = rows.at(-1)
+  }
+  app.instances.push({ listens: true, startedMs: 0, connections: 0, start, shutDown, kill() {} })
   feed.rate = 5
   const running = Promise.allSettled([feed.run(), feed.followResults(500)])
   onTestFinished(() => app.stop().then(() => running))
@@ -73,11 +85,12 @@ it('is in doubt about a request without an answer whose event may still wait at 
   })
 })
 
-it('proves nothing if the service does not work after the last restart', async () => {
-  expect(await ended({ lateMs: Infinity, breaks: true })).toMatchObject({
-    halves: [],
-    unsettled: 'new inputs had no results after the last restart',
-  })
+it.each([
+  ['new inputs had no results after the last restart', { lateMs: Infinity, breaks: true }],
+  ['rows have vanished from the database', { lateMs: Infinity, vanished: 1 }],
+  ['an outbox may still have the events of the last inputs', { lateMs: 5_000, dropsLast: true }],
+])('a missing event proves nothing if %s', async (unsettled, options) => {
+  expect(await ended(options)).toMatchObject({ halves: [], unsettled })
 })
 
 it.each([
