@@ -18,5 +18,8 @@ it("notes an application's publish without confirms, and does not delay it", () 
   const reader = app.follow().reader()
   reader.read(Buffer.from('AMQP\x00\x00\x09\x01'))
   const publish = Buffer.from('0100010000000a003c0028000000017100ce', 'hex')
-  expect([reader.read(publish), app.habits()]).toEqual([{ kind: 'outputs', isUnfinished: true }, ['no-confirms']])
+  expect([reader.read(publish), app.habits()]).toEqual([
+    { kind: 'outputs', destinations: ['q'], isUnfinished: true },
+    ['no-confirms'],
+  ])
 })

@@ -36,7 +36,7 @@ describe('a failed assertion', () => {
   })
 
   it('has no password in its message', () => {
-    const error = thrownBy(() => assert.fail('amqp://guest:hunter22@n1 is down'))
+    const error = thrownBy(() => assert.fail('amqp://guest:asserted-7@n1 is down'))
     expect(failedAssertion(error, 5).message).toBe('amqp://guest:{secret:password}@n1 is down')
   })
 
