@@ -16,6 +16,8 @@ const TIMER_MARGIN = 1.3
 const POINT_HOLD = { leastMs: 1_500, commits: 2 * TIMER_MARGIN }
 /** Of more points than twice this number, only so many first and last ones are tried. */
 const POINTS_AT_EACH_END = 3
+/** A service that has had outputs gets at least this long for its next one, since inputs may be rare and the machine busy. */
+const NEXT_OUTPUT_MS = 10_000
 const WAITING = { inputs: 3, withinMs: 3_000 }
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER = { everyMs: 500, withinMs: 20_000 }
@@ -129,7 +131,8 @@ function gapsOf({ trails }: App, points: readonly TriedServicePoint[]): readonly
 async function refuseOutputs(trial: StepTrial): Why {
   const { app, stage, step, notChecked } = trial
   const before = app.count('separateOutputs')
-  const wait = { withinMs: before === 0 ? 0 : Math.max(app.quietMs, longHoldMs(trial)), signal: stage.over }
+  const nextMs = Math.max(NEXT_OUTPUT_MS, app.quietMs, longHoldMs(trial))
+  const wait = { withinMs: before === 0 ? 0 : nextMs, signal: stage.over }
   if (!(await until(wait, () => app.count('separateOutputs') > before))) {
     step.outcome = 'not-checked'
     notChecked.push(

@@ -7,9 +7,9 @@ import { toyDatabase, underApp, underCluster } from '../../support/toy-broker/en
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-async function tested(entry, style, steps) {
+async function tested(entry, style, steps, options = {}) {
   const out = mkdtempSync(join(folder, 'out-'))
-  return entry(style, { steps, out, database: await toyDatabase(out) })
+  return entry(style, { steps, out, database: await toyDatabase(out), ...options })
 }
 
 describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
@@ -28,7 +28,9 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
     ['gives-up', 'ignored-error'],
     ['requeues', 'rejects'],
   ])('that %s while its outputs keep failing has the mistake %s', async ([style, mistake], { expect }) => {
-    const { app } = await tested(underApp, style, 'refuse-outputs')
+    // On a busy machine, an input reaches the delivery limit only if few others take turns with it.
+    const options = { rate: 10, settings: { quiet: '1s', outage: '6s', duplicates: 'allowed' } }
+    const { app } = await tested(underApp, style, 'refuse-outputs', options)
     expect(app.steps[0].causes).toMatchObject([{ mistake }])
   })
 
@@ -50,14 +52,16 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
   })
 
   it.for([
-    ['marks-first', 'kill-before-output', 'skips-unfinished', 'takes an input for done'],
-    ['gives-up', 'refuse-outputs', 'ignored-error', 'although storing its result has failed'],
+    ['marks-first', 'kill-before-output', 'skips-unfinished', 'takes an input for done', 40],
+    // The step must wait for the next output, even if that takes longer than a hold.
+    ['gives-up', 'refuse-outputs', 'ignored-error', 'although storing its result has failed', 2],
   ])(
     "that %s gets its cause under during('service-steps:%s') too",
-    async ([style, steps, mistake, words], { expect }) => {
+    async ([style, steps, mistake, words, rate], { expect }) => {
       const out = mkdtempSync(join(folder, 'out-'))
       const during = { faultTime: '2s' }
-      const { appLosses, error } = await underCluster(style, { steps, out, during, database: await toyDatabase(out) })
+      const database = await toyDatabase(out)
+      const { appLosses, error } = await underCluster(style, { steps, out, during, rate, database })
       const step = appLosses.steps.find(({ name }) => name === steps)
       expect(step.causes[0].mistake).toBe(mistake)
       expect(error.replace(/\s+/g, ' ')).toContain(words)

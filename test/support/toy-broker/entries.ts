@@ -70,6 +70,7 @@ export async function underCluster(
     before = undefined,
     during = {},
     within = '2s',
+    rate = 40,
     ...options
   },
 ) {
@@ -77,7 +78,7 @@ export async function underCluster(
   await using toy = await cluster(system, { nodes: 1, out, onMessage() {}, ...options })
   await toy.app(toyService(database ? `${style} - ${database.relay}` : style), { instances: 2 })
   const rows = database && { finalRead: () => readFileSync(database.rows, 'utf8').match(/\d+/g) ?? [] }
-  toy.messages('orders', { ...functions, ...rows, rate: 40, duplicates })
+  toy.messages('orders', { ...functions, ...rows, rate, duplicates })
   if (before) await before(toy)
   await toy.during(`service-steps:${steps}`, undefined, during)
   const error = await toy.check({ within }).then(
