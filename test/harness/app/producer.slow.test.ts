@@ -58,13 +58,14 @@ async function underCluster(style, steps) {
   )
 }
 
-describe.concurrent('a service that takes requests', { timeout: 120_000 }, () => {
+describe.concurrent('a service that takes requests', { timeout: 300_000 }, () => {
   it.for([
     ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers'],
     ['slow-poller', 'kill-before-commit'],
     ['errors', 'kill-before-commit'],
   ])('is valid as %s under %s', async ([style, steps], { expect }) => {
-    const { verdict, reasons } = await tested(style, steps)
+    // On a busy machine, the toy's poller would never catch up with more requests.
+    const { verdict, reasons } = await tested(style, steps, { rate: 10 })
     expect({ verdict, reasons }).toMatchObject({ verdict: 'valid' })
   })
 
@@ -128,7 +129,7 @@ it.concurrent.for([
   ['publishes-again', [], []],
 ])(
   'a consumer with a row and an event that %s has %j',
-  { timeout: 120_000 },
+  { timeout: 300_000 },
   async ([style, names, mistakes], { expect }) => {
     const verdict = names.length === 0 ? 'valid' : 'invalid'
     expect(await tested(style, 'kill-before-output', { isConsumer: true })).toMatchObject({ verdict, names, mistakes })

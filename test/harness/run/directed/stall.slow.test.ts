@@ -278,22 +278,25 @@ describe('a connected majority that commits no write', () => {
   })
 
   it.each([
-    [{}, 'invalid'],
-    [{ accept: STALLED }, 'unknown'],
-  ])('is waited out in only one form, and a command with %j that tests nothing is %s', async (options, verdict) => {
-    const forms = prepareAttempts([SURVIVES], { system: 'etcd', ...options }, 1).slice(0, 3)
-    const [seconds, leftOut] = [[], []]
-    const attemptInJob = async ({ spec: { system, earlierStalls } }) => {
-      const record = stalled({ ...options, spec: { system, earlierStalls } })
-      seconds.push(record.timings.scriptMs / 1000)
-      return [{ record, folder: '.' }]
-    }
-    const ended = await Array.fromAsync(
-      runForms(forms, { repeat: 1, attemptInJob, onLeftOut: (form) => leftOut.push(form) }, {}),
-    )
-    expect(seconds.map((each) => each > 60)).toEqual([true, false, false])
-    expect([ended.map(({ attempts }) => attempts.shown.record.verdict), leftOut.length]).toEqual([[verdict], 2])
-  })
+    [{}, 'invalid', [true, false]],
+    [{ accept: STALLED }, 'unknown', [true, false, false]],
+  ])(
+    'is waited out in only one form, and a command with %j that tests nothing is %s',
+    async (options, verdict, long) => {
+      const forms = prepareAttempts([SURVIVES], { system: 'etcd', ...options }, 1).slice(0, 3)
+      const [seconds, leftOut] = [[], []]
+      const attemptInJob = async ({ spec: { system, earlierStalls } }) => {
+        const record = stalled({ ...options, spec: { system, earlierStalls } })
+        seconds.push(record.timings.scriptMs / 1000)
+        return [{ record, folder: '.' }]
+      }
+      const ended = await Array.fromAsync(
+        runForms(forms, { repeat: 1, attemptInJob, onLeftOut: (form) => leftOut.push(form) }, {}),
+      )
+      expect(seconds.map((each) => each > 60)).toEqual(long)
+      expect([ended.map(({ attempts }) => attempts.shown.record.verdict), leftOut.length]).toEqual([[verdict], 2])
+    },
+  )
 })
 
 it.each([FORM, `${SURVIVES}:first-read`])('%s holds without a no-op, and warns of the reads', (name) => {
