@@ -171,6 +171,12 @@ export class App {
     if (firstMs('commits') - withoutResultsMs > PROMPT_COMMIT_MS) this.commitEveryMs = firstMs('commits') - beganMs
   }
 
+  /** Shuts down all instances, and starts them again once the last one has ended. */
+  async restart(): Promise<void> {
+    await Promise.all(this.instances.map((each) => each.shutDown()))
+    await Promise.all(this.instances.map((each) => each.start()))
+  }
+
   /** Ends every wait with this error. */
   readonly fail = (error: unknown): void => this.#ending.abort(error)
 

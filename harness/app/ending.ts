@@ -65,8 +65,7 @@ async function awaitOutbox(service: ServiceTest, afterId: number, isDone: () => 
   const { app, feed, inputs, patienceMs } = service
   const awaited = new Set(feed.ledger.missingBetween(afterId).map(({ id }) => id))
   if (awaited.size === 0 || inputs.printed.vanished > 0) return { awaited }
-  await Promise.all(app.instances.map((each) => each.shutDown()))
-  await Promise.all(app.instances.map((each) => each.start()))
+  await app.restart()
   await awaitConsumers(service)
   feed.rate = app.scenario.rate
   const outcome = await awaitNewResults(service, patienceMs).finally(() => feed.stop())
