@@ -91,7 +91,7 @@ async function failOnErrors(service: ServiceTest, signal: AbortSignal): Promise<
   if (!works()) app.fail(refusal(service, `the service answered ${from} with ${requests.error?.text}`, hint))
 }
 
-/** As with servers, the wait goes on while the logs show progress. */
+/** Starts the instances, and waits until all listen. A slow start gets more time while its log shows progress. */
 async function startListeners(service: ServiceTest): Promise<void> {
   const { app, signal } = service
   const { instances, scenario } = app

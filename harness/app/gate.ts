@@ -58,7 +58,7 @@ export class Gate {
     return this.#holds.get(fault)?.held ?? 0
   }
 
-  /** True if a hold of one request has found it here. */
+  /** True if this gate is holding the single request at which `hold-request` aims. */
   get hasCaught(): boolean {
     return this.#holds.values().some(({ kind, held }) => typeof kind === 'function' && held > 0)
   }

@@ -19,7 +19,7 @@ export function pointsOf(trails: Trails, handled: number): readonly ServicePoint
   const usual = usualRequests(trails, handled)
   const named = usual.flatMap(({ input, place, number, follows, text }): ServicePoint | [] => {
     const of = usual.filter((each) => each.place === place && !each.follows).length
-    // Of the requests without an id, only the one after the last can be the commit that makes the result durable.
+    // A commit names no input. So a request without an id is a point only if it follows the last request that has one.
     return follows && number !== of
       ? []
       : { place, request: { number, of, follows }, ...(text && { text: text.replaceAll(String(input), '{id}') }) }

@@ -12,9 +12,9 @@ import type { BegunStep } from './steps.ts'
 
 const SHORT_HOLD_MS = 1_000
 const TIMER_MARGIN = 1.3
-/** One request is held for at least this long, so that later inputs can finish, and for two of the service's commits. */
+/** A hold of one request lasts long enough for later inputs to finish, and for the service to commit twice. */
 const POINT_HOLD = { leastMs: 1_500, commits: 2 * TIMER_MARGIN }
-/** Of more points than twice this number, only so many first and last ones are tried. */
+/** If an input has many points, ordeal tries only this many at the start, and as many at the end. */
 const POINTS_AT_EACH_END = 3
 /** A service that has had outputs gets at least this long for its next one, since inputs may be rare and the machine busy. */
 const NEXT_OUTPUT_MS = 10_000

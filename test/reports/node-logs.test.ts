@@ -56,11 +56,11 @@ it('the logs of a run keep a truncation and an election that lie far from the en
   const { record, history } = losingRun()
   const [moment] = logMoments(record, history)
   const { fromNs, key } = witnessEndingAt(record, history, moment)
-  const told = ['n2 became leader at term 3', `[UnifiedLog partition=${key}-0] Truncating to offset 24`]
+  const events = ['n2 became leader at term 3', `[UnifiedLog partition=${key}-0] Truncating to offset 24`]
   const noise = ['Truncating to 0 has no effect', 'unclean.leader.election.enable = false', 'selected a peer']
   const folder = temporaryFolder()
   mkdirSync(join(folder, 'nodes', 'n1'), { recursive: true })
-  const early = [...noise, ...Array(5).fill('[UnifiedLog partition=other-0] Truncating to offset 7'), ...told]
+  const early = [...noise, ...Array(5).fill('[UnifiedLog partition=other-0] Truncating to offset 7'), ...events]
   const log = [
     ...early.map((text, i) => line(fromNs + (i + 1) * 1e6, text)),
     ...Array.from({ length: 5000 }, (_, i) => line(moment - 6e9 + i * 1e6, `heartbeat ${i}`)),
@@ -74,7 +74,7 @@ it('the logs of a run keep a truncation and an election that lie far from the en
 
   expect(moment - fromNs).toBeGreaterThan(20e9)
   for (const shown of [excerpt, onTimeline]) {
-    expect(shown).toEqual(expect.arrayContaining(told))
+    expect(shown).toEqual(expect.arrayContaining(events))
     expect(shown.filter((text) => noise.includes(text))).toEqual([])
     expect(shown.slice(-2)).toEqual(['java.io.IOException: closed', '(12 stack frames) at a.B.c(B.java:1)'])
   }

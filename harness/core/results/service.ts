@@ -36,7 +36,7 @@ export type ServiceMistake =
   | 'stuck'
   /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
   | 'not-idempotent'
-  /** It commits a row, and then publishes the event, of which it keeps no record. */
+  /** The service commits a row and then publishes its event, without storing the event for a retry. */
   | 'dual-write'
   /** It publishes an event before the row is committed. */
   | 'publishes-first'

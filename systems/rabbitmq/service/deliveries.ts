@@ -59,7 +59,7 @@ export class AmqpDeliveries {
   #begin(channel: number, frame: Buffer): void {
     const method = frame.readUInt32BE(7)
     if (method !== METHOD.deliver && method !== METHOD.getOk) return
-    // The consumer's tag precedes that of a delivery.
+    // In basic.deliver, the delivery tag follows the consumer tag, whose length varies.
     const tag = frame.readBigUInt64BE(method === METHOD.deliver ? 12 + frame.readUInt8(11) : 11)
     if (tag === 1n) this.#unsettled.delete(channel) // The channel was opened anew.
     this.#arriving.set(channel, { tag, parts: [], missing: Infinity })

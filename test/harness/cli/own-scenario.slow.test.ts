@@ -17,7 +17,7 @@ describe('a directed scenario from a user’s file', () => {
     rmSync(join(folder, 'mine.ts'))
   }, 60_000)
 
-  it('is told to name its workload on a system that answers with plain values', async () => {
+  it('must name its workload on a system that answers with plain values', async () => {
     const cwd = temporaryFolder()
     const form = "{ name: 'a', nodes: 3, by: 'packets', summary: 'a' }"
     const scenario = `{ name: 'bare', summary: 'a', forms: [${form}], functions: ['read'], *script() {} }`
