@@ -31,6 +31,8 @@ export type HonestyOptions = Pick<TrialSetting, 'firstOkMs'> & {
 }
 
 const DEADLINE_MS = 1_000
+/** A trial for which the server was too slow is run once more, with a deadline that is this many times as long. */
+const PATIENCE = 5
 
 /** Throws UsageError CLIENT_DIED, CLIENT_DOES_NOT_WORK or OTHER_KEY if the client cannot be judged at all. */
 export async function checkHonesty(subject: TestedClient, options: HonestyOptions = {}): Promise<HonestyReport> {
@@ -46,12 +48,16 @@ export async function checkHonesty(subject: TestedClient, options: HonestyOption
 async function checkFunction(
   subject: TestedClient,
   tried: CheckedFunction,
-  { deadlineMs = DEADLINE_MS, firstOkMs, onTrial, signal }: HonestyOptions,
+  { deadlineMs = DEADLINE_MS, slackMs, firstOkMs, onTrial, signal }: HonestyOptions,
 ): Promise<readonly Observation[]> {
-  const observe = (mode: (typeof MODES)[number], counting: 'by-key' | 'all') => {
+  const observe = async (mode: (typeof MODES)[number], counting: 'by-key' | 'all') => {
     signal?.throwIfAborted()
     onTrial?.(tried.f, mode.name)
-    return tryOnce(subject, mode, tried, { deadlineMs, counting, ...(firstOkMs !== undefined && { firstOkMs }) })
+    const setting = { deadlineMs, counting, ...(firstOkMs !== undefined && { firstOkMs }) }
+    const seen = await tryOnce(subject, mode, tried, setting)
+    // A second trial must not replace the evidence of a mistake.
+    if (seen.reached || findingsOf(seen, slackMs).some(({ weight }) => weight === 'dishonest')) return seen
+    return tryOnce(subject, mode, tried, { ...setting, deadlineMs: PATIENCE * deadlineMs })
   }
   const byKey = await observe(PASS, 'by-key')
   const counting = byKey.sent === 0 ? 'all' : 'by-key'

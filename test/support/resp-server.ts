@@ -7,6 +7,8 @@ import { resp } from '../../harness/client-check/request-splitters.ts'
 import type { ServerView } from '../../harness/contracts/checked-client.ts'
 
 export class RespServer {
+  /** The server stalls for these times before it handles its next requests. */
+  stallsMs: number[] = []
   readonly #values = new Map<string, string>()
   readonly #sets = new Map<string, number>()
   readonly #sockets = new Set<Socket>()
@@ -58,7 +60,12 @@ export class RespServer {
       const commands: Buffer[][] = []
       waiting = Buffer.concat([waiting, bytes])
       waiting = waiting.subarray(resp(waiting, commands))
-      for (const command of commands) socket.write(this.#answer(Buffer.concat(command).toString().split('\r\n')))
+      const handle = () => {
+        for (const command of commands) socket.write(this.#answer(Buffer.concat(command).toString().split('\r\n')))
+      }
+      const stallMs = this.stallsMs.shift() ?? 0
+      if (stallMs === 0) handle()
+      else setTimeout(handle, stallMs)
     })
   }
 

@@ -40,6 +40,18 @@ describe('the client check', () => {
     expect([report.findings, isHonest(report)]).toEqual([[], true])
   })
 
+  it('gives a trial more time if the server was too slow to reach the failure', async () => {
+    const open = (target: string) => respClient(target, 'none')
+    const subject = { server: server.target, functions: [WRITE], open, view: server.view() }
+    const onTrial = (_: string, mode: string) => {
+      // The first request of a trial only warms the client up.
+      if (mode === 'server-lost') server.stallsMs = [0, QUICK.deadlineMs + 300]
+    }
+    const report = await checkHonesty(subject, { ...QUICK, onTrial })
+    expect(report.findings).toEqual([])
+    expect(report.observations).toHaveLength(MODES.length)
+  })
+
   it('detects a resent request by counting all requests when keys are not visible in them', async () => {
     const open = (target: string) => withHiddenKeys(target, 'resends')
     // Without a view of the data, the check needs ten polls within the deadline to see that the server has answered.
