@@ -87,9 +87,14 @@ export class StepRunner implements ServiceSteps {
     return this.tried.findLastIndex(({ beganNs }) => beganNs !== undefined)
   }
 
+  /** Says that nothing was tested, if none of the steps could do anything to this service. */
+  get misfit(): string | undefined {
+    const fitsNone = this.tried.length > 0 && this.tried.every(({ outcome }) => outcome === 'not-checked')
+    return fitsNone ? 'no fault was injected, because no chosen step fits this service' : undefined
+  }
+
   get doubts(): readonly Doubt[] {
-    if (this.tried.length > 0 && this.tried.every(({ outcome }) => outcome === 'not-checked'))
-      return [because('fault-impossible', 'no fault was injected, because no chosen step fits this service')]
+    if (this.misfit !== undefined) return [because('fault-impossible', this.misfit)]
     const missed = this.tried.filter(({ why }) => why !== undefined)
     const [first] = missed
     if (first === undefined || this.failure !== undefined) return [this.failure ?? []].flat()
