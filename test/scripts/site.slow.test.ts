@@ -21,6 +21,9 @@ const SEARCHES = {
   'custom fault': 'extend/adding-a-nemesis',
   'flaky test retry': 'guide/suites',
   'coming from Jepsen': 'guide/from-jepsen',
+  'exit codes': 'troubleshooting.html#exit-codes',
+  'docker permission denied': 'troubleshooting.html#docker',
+  'why is history not linearizable': 'guide/reading-a-report',
   UNKNOWN_SYSTEM: 'reference/troubleshooting',
 }
 
