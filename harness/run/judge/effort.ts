@@ -22,7 +22,7 @@ import type { Restarts } from '../servers/restarts.ts'
 import { drawnFaults, missedFaults, type Requested } from './missed-faults.ts'
 import { faultSummaries } from './summary.ts'
 
-/** A system that lost all its nodes elects only after the heal. A new leader that is seen within this time still counts as a failover. */
+/** A system may elect only after the heal. A new leader still counts as a failover if it is seen within this time after clients are served again. */
 const LATE_FAILOVER_NS = 5_000_000_000
 
 export type Tried = Requested & {
@@ -54,7 +54,7 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
   if (spans.length === 0) return { results: unknownFor(missing) }
   const effort = {
     okUnderFaults: countWithin(successesOf(history), spans),
-    ...(leaders && { failovers: failoversOf(leaders, spans) }),
+    ...(leaders && { failovers: failoversOf(leaders, servedAfter(history, spans)) }),
     restarts: restarts.count,
   }
   const doubts = [...missing, ...failoverDoubts(tried, spans), ...missedServers(tried, spans)]
@@ -102,6 +102,17 @@ function countWithin(successes: Iterable<Success>, spans: readonly Span[]): numb
     if (endedNs <= untilNs) count += 1
   }
   return count
+}
+
+/** Extends each fault until the first operation that began after its heal has succeeded, if any has. */
+function servedAfter(history: History, spans: readonly Span[]): readonly Span[] {
+  const waiting = spans.toSorted((a, b) => b.toNs - a.toNs)
+  const served: Span[] = []
+  for (const [beganNs, endedNs] of successesOf(history)) {
+    while ((waiting.at(-1)?.toNs ?? Infinity) <= beganNs) served.push({ ...(waiting.pop() as Span), toNs: endedNs })
+    if (waiting.length === 0) break
+  }
+  return [...served, ...waiting]
 }
 
 /** Counts the changes of leader that followed a fault on the old leader. A transfer or a rebalancing is no failover. */

@@ -66,7 +66,17 @@ describe('the figures', () => {
       [32, 'n1'],
       [40, 'n2'],
     ]
-    expect(tried({ faults, leaders }).failovers).toBe(1)
+    const successes = [16, 26, 36].map((at) => [at, at + 1])
+    expect(tried({ faults, leaders, successes }).failovers).toBe(1)
+  })
+
+  it('count a slow election as a failover, as long as no client was served before it', () => {
+    const leaders = [
+      [0, 'n1'],
+      [20, 'n2'],
+    ]
+    const servedAt = (at) => tried({ faults: [kill(10, 11)], leaders, successes: [[at, at + 1]] }).failovers
+    expect([servedAt(19), servedAt(12)]).toEqual([1, 0])
   })
 
   it('count a failover that was faster than the engine’s answer to the kill, but none before the kill', () => {
