@@ -23,8 +23,8 @@ const COLUMNS: readonly Column<TriedLine>[] = [
   { head: 'Comes with', cell: ({ cause }) => CAUSES[cause] },
   { head: 'Holds', isNumber: true, cell: holdsCell },
   {
-    head: 'Leader changes',
-    title: 'The holds after which another node led',
+    head: 'Another led',
+    title: 'The holds after which a node was seen to lead that was neither held nor known to lead before',
     isNumber: true,
     cell: ({ leaderChanges }) => count(leaderChanges),
   },

@@ -77,7 +77,7 @@ export class LineBook {
     return this.#rarestFirst().map((entry) => ({
       name: entry.name,
       pattern: entry.pattern,
-      cause: this.#occasionOf(entry, 0).provoker.cause,
+      cause: this.#mildestOf(entry).provoker.cause,
       holds: entry.tallies.hold.hits + entry.tallies['hold, then kill'].hits,
       kills: entry.tallies.kill.hits,
       misses: Object.values(entry.tallies).reduce((sum, { misses }) => sum + misses, 0),
@@ -189,14 +189,26 @@ export class LineBook {
   }
 
   /** Later tries take turns among the likely occasions, since the same line may be harmless on one of them and not on another. */
-  #occasionOf({ occasions }: Entry, tries: number): Occasion {
-    const shareOf = ({ provoker, times }: Occasion) => times / (this.#provocations.get(provoker) ?? 1)
-    const harshness = ({ provoker }: Occasion) => this.#sweep.provokers.indexOf(provoker)
-    const all = [...occasions.values()].sort(
-      (a, b) => this.#chanceOf(b) - this.#chanceOf(a) || harshness(a) - harshness(b),
-    )
-    const likely = all.filter((each, i) => i === 0 || shareOf(each) > 0.5)
+  #occasionOf(entry: Entry, tries: number): Occasion {
+    const likely = this.#likelyOf(entry)
     return likely[tries % likely.length] as Occasion
+  }
+
+  /** A line of the load also comes during every election, and the kill of a leader also brings the lines of a restart. */
+  #mildestOf(entry: Entry): Occasion {
+    return this.#likelyOf(entry).toSorted((a, b) => this.#harshnessOf(a) - this.#harshnessOf(b))[0] as Occasion
+  }
+
+  /** Returns the likeliest occasion, and then the others on which the line mostly came. */
+  #likelyOf({ occasions }: Entry): readonly Occasion[] {
+    const shareOf = ({ provoker, times }: Occasion) => times / (this.#provocations.get(provoker) ?? 1)
+    return [...occasions.values()]
+      .sort((a, b) => this.#chanceOf(b) - this.#chanceOf(a) || this.#harshnessOf(a) - this.#harshnessOf(b))
+      .filter((each, i) => i === 0 || shareOf(each) > 0.5)
+  }
+
+  #harshnessOf({ provoker }: Occasion): number {
+    return this.#sweep.provokers.indexOf(provoker)
   }
 
   /** Estimates the chance that the line comes again. The estimate assumes one more miss, so that a single sighting counts for little. */

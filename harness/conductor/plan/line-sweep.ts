@@ -239,12 +239,14 @@ export class LineSweep {
     const asking = new TaskGroup(host)
     const isHold = pass !== 'kill'
     let hasServed = false
+    let isCutShort = false
     if (isHold) {
       asking.spawn(this.#askLeader(leaders, 0))
       yield* bell.until(isOver, fault.beganNs + this.#holdNs - POLL_NS)
+      isCutShort = isOver()
       asking.spawn(this.#askLeader(leaders, 1))
       hasServed = writes.hasSucceeded(fault.beganNs + this.#holdNs / 2, [node])
-      if (!this.#victims.includes(node) && !isOver()) this.#ofOthers[hasServed ? 'idleHolds' : 'stallingHolds'] += 1
+      if (!this.#victims.includes(node) && !isCutShort) this.#ofOthers[hasServed ? 'idleHolds' : 'stallingHolds'] += 1
     }
     yield* episode.interpreter.background.join()
     if (pass === 'hold, then kill') {
@@ -256,7 +258,8 @@ export class LineSweep {
     yield* asking.join()
     const [before, ...later] = leaders
     const hasChangedLeader = later.some((leader) => ![undefined, before, node].includes(leader))
-    return fault.isConfirmed && fault.held !== undefined ? { line: fault.held.line, hasChangedLeader, hasServed } : {}
+    if (isCutShort || !fault.isConfirmed || fault.held === undefined) return {}
+    return { line: fault.held.line, hasChangedLeader, hasServed }
   }
 
   *#askLeader(leaders: (string | undefined)[], at: number): Task {
@@ -314,7 +317,7 @@ export class LineSweep {
     const { kinds } = this.#book
     if (kinds.some(({ holds }) => holds > 0) || this.#ended === 'stuck' || this.#ended === 'violation') return
     if (this.#ended === 'run' && !this.#hasTriedAll)
-      this.#doubt('the run ended before any line was held', 'Give a longer `--time`, or none.')
+      this.#doubt('the run ended before any hold was complete', 'Give a longer `--time`, or none.')
     else if (kinds.length > 0) this.#doubt(`none of the ${kinds.length} kinds of line could be held`, LOG_HINT)
     else this.#doubt('the servers logged nothing to stdout or stderr, even in elections and restarts', LOG_HINT)
     this.#ended ??= 'complete'

@@ -5,14 +5,14 @@ export type TriedLine = {
   /** The fixed words of the lines of this kind. */
   readonly name: string
   readonly pattern: string
-  /** What brought the line about most reliably. */
+  /** The mildest of the provocations that brought the line about reliably. */
   readonly cause: Provocation
   /** This field and the next count only the faults that a measurement confirmed. */
   readonly holds: number
   readonly kills: number
   /** The number of tries in which the line did not come, or its fault was not confirmed. */
   readonly misses: number
-  /** The number of holds after which another node led, and not the held one. */
+  /** The number of holds after which a node led that was neither held nor known to lead before. */
   readonly leaderChanges: number
 }
 

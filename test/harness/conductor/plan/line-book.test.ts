@@ -44,6 +44,13 @@ describe('the order of trials', () => {
     expect(book.next()).toMatchObject({ isAfterHeal: false })
   })
 
+  it('says that a line comes with the mildest provocation that mostly brings it about', () => {
+    const book = bookOf(['started', 'won'])
+    book.learn(ELECTION, seen(['started', 'won']))
+    book.learn(RESTART, seen(['started']))
+    expect(book.kinds.map(({ name, cause }) => `${name} ${cause}`)).toEqual(['won election', 'started restart'])
+  })
+
   it('puts the moments of the system first, and kills only if that is allowed', () => {
     const moments = [{ name: 'vote', cause: 'election', trigger: { on: 'log', pattern: 'vo.e' } }]
     expect(round(bookOf(['vote 1', 'vote 2', 'won'], { moments, mayKill: false }))).toEqual(['hold vote', 'hold won'])

@@ -42,7 +42,7 @@ class ToyStore {
   #stalled = () => (this.#options.hasLoggerThread ? undefined : this.#caught?.node)
 
   #note(fault) {
-    const entry = { did: `${fault} ${this.#caught.text.replace(/ \d+$/, '')}`, beside: [] }
+    const entry = { did: `${fault} ${this.#caught.text.replace(/ \d+$/, '')}`, atMs: Date.now(), beside: [] }
     this.atLines.push(entry)
     if (fault === 'hold') setTimeout(() => entry.beside.push(...this.#out), 100)
   }
@@ -164,6 +164,13 @@ describe('--nemesis log-points', () => {
     expect(await swept({ timeMs: 80_000 })).toMatchObject({ ended: 'run', verdict: 'valid' })
   })
 
+  it('does not count a hold that the end of the run cuts short', async () => {
+    const [first] = (await swept()).atLines
+    const { kinds, atLines, verdict } = await swept({ timeMs: first.atMs + 1_000 })
+    expect(atLines).toHaveLength(1)
+    expect([verdict, kinds[0].holds, kinds[0].misses]).toEqual(['unknown', 0, 0])
+  })
+
   it('names the hold after which the cluster stood still, and restarts it so that clients can see any loss', async () => {
     const { verdict, reason, ended, faults } = await swept({ sticksAtHold: true })
     expect([verdict, ended, faults.at(-1)]).toEqual(['unknown', 'stuck', 'kill n1,n2,n3'])
@@ -187,7 +194,7 @@ describe('--nemesis log-points', () => {
 
   it.each([
     [{ logs: /^$/ }, 'logged nothing to stdout or stderr'],
-    [{ timeMs: 3_000 }, 'the run ended before any line was held'],
+    [{ timeMs: 3_000 }, 'the run ended before any hold was complete'],
     [{ timeMs: 200_000, logs: /won the election 1$/ }, 'none of the 1 kinds of line could be held'],
   ])('is unknown with %o', async (options, why) => {
     expect(await swept(options)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining(why) })
