@@ -69,6 +69,11 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProdu
   const partitionOf = (id = 0) => feed.ledger.inputs.get(id)?.partition
   const isOfSpare = (id: number) =>
     trails.seen.has('delivered') ? partitionOf(id) === partitionOf(feed.firstOfSpare) : id === feed.firstOfSpare
+  const areLost = new Set(lost)
+  const isOvertaken = (id: number) => {
+    const later = trails.of(id).findLast(({ what }) => what === 'acknowledged')?.withLater
+    return later !== undefined && !areLost.has(later) && partitionOf(later) === partitionOf(id)
+  }
   const outboxRequests = isProducer ? trails.outboxRequests([...new Set(feed.ledger.shown)]) : undefined
   const ofProducer = (id: number) => ({
     ...evidence,
@@ -80,7 +85,7 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProdu
   const byCause = Map.groupBy(lost, (id) =>
     isProducer
       ? causeInProducer(trails.of(id), ofProducer(id))
-      : causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id) }),
+      : causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id), isOvertaken: isOvertaken(id) }),
   )
   return [...byCause]
     .map(([mistake, inputs]) => ({ ...(mistake && { mistake }), inputs, trail: shortened(trails.of(inputs[0] ?? 0)) }))

@@ -16,6 +16,8 @@ export type Evidence = {
   readonly deliveryLimit: number
   /** The input went to the partition that was empty until all instances were down. */
   readonly isOfSpare: boolean
+  /** The input was acknowledged together with a later one of its partition, which is not lost. */
+  readonly isOvertaken: boolean
 }
 
 /** `last` has the events since the last delivery, and only those of the instance that got it. */
@@ -54,11 +56,11 @@ function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake
   // A request that passed after the error may have been a retry, or the next statement.
   if (error >= 0 && error < ack) return indexIn(last.slice(error, ack), 'passed') < 0 ? 'ignored-error' : undefined
   const sigterm = indexIn(last, 'terminated')
-  if (sigterm >= 0 && (sigterm < ack || ack < 0)) return 'drops-at-shutdown'
+  if (sigterm >= 0 && (sigterm < ack || ack < 0)) return evidence.isOvertaken ? 'commits-ahead' : 'drops-at-shutdown'
   if (blocked === undefined && attempts.earlier.some(isRequest)) return 'skips-unfinished'
   // Without a view of the acknowledgement, only a kill shows that it came before any error.
-  const isCutShort =
-    ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || indexIn(last, 'killed', 'exited') >= 0
+  const hasEnded = indexIn(last, 'killed', 'exited', 'terminated') >= 0
+  const isCutShort = ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || hasEnded
   if (!isCutShort) return evidence.usualRequests === 0 ? causeOfVanishing(evidence) : undefined
   const isPublish = blocked?.place === BROKERS || evidence.usualRequests === 0
   if (isPublish && habitOf(evidence, 'no-confirms')) return 'no-confirms'

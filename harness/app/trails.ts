@@ -158,7 +158,7 @@ export class Trails {
     for (const input of inputs) {
       // Each commit of offsets also covers all earlier inputs.
       const latest = this.of(input).findLast(({ what }) => what === 'delivered' || what === how)
-      if (latest?.what !== how) this.#note(input, { what: how, instance, ...(input < newest && { withLater: true }) })
+      if (latest?.what !== how) this.#note(input, { what: how, instance, ...(input < newest && { withLater: newest }) })
     }
   }
 

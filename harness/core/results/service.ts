@@ -90,8 +90,8 @@ export type InputEvent = {
   readonly text?: string
   /** The request names no input, but directly followed one that names this input. It may be a commit, or belong to the next input. */
   readonly follows?: true
-  /** The same acknowledgement covered a later input too. */
-  readonly withLater?: true
+  /** The newest input that the same acknowledgement covered, if that is a later one. */
+  readonly withLater?: number
 }
 
 /** The lost inputs that have one cause. Without `mistake`, their events show none. */

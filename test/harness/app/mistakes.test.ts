@@ -41,6 +41,8 @@ it.each([
   ['delivered passed:db held:db app2/delivered killed app2/acknowledged', {}, 'skips-unfinished'],
   ['delivered killed app2/delivered app2/acknowledged', {}, undefined],
   ['delivered terminated acknowledged', { habits: ['timed-commits'] }, 'drops-at-shutdown'],
+  ['delivered terminated acknowledged', { isOvertaken: true }, 'commits-ahead'],
+  ['delivered acknowledged terminated', {}, 'early-commit'],
   ['delivered held:db killed', { habits: ['transient'] }, 'transient'],
   ['', { habits: ['transient'] }, 'transient'],
   ['', { habits: ['auto-ack'], step: 'kill-brokers' }, 'auto-ack'],
@@ -63,7 +65,7 @@ it.each([
 ])(
   "a later input's commit covers a held one, and the service waits for any result: %s",
   (waitsForAnyResult, mistake) => {
-    const events = trail('delivered held:db acknowledged killed').map((event) => ({ ...event, withLater: true }))
+    const events = trail('delivered held:db acknowledged killed').map((event) => ({ ...event, withLater: 2 }))
     expect(causeOfLoss(events, { ...USUAL, habits: ['timed-commits'], waitsForAnyResult })).toBe(mistake)
   },
 )
