@@ -57,7 +57,9 @@ async function checkFunction(
     const seen = await tryOnce(subject, mode, tried, setting)
     // A second trial must not replace the evidence of a mistake.
     if (seen.reached || findingsOf(seen, slackMs).some(({ weight }) => weight === 'dishonest')) return seen
-    return tryOnce(subject, mode, tried, { ...setting, deadlineMs: PATIENCE * deadlineMs })
+    const again = await tryOnce(subject, mode, tried, { ...setting, deadlineMs: PATIENCE * deadlineMs })
+    // After a longer failure, a correct client may back off for longer than the check allows.
+    return again.usableAfterMs === undefined ? seen : again
   }
   const byKey = await observe(PASS, 'by-key')
   const counting = byKey.sent === 0 ? 'all' : 'by-key'

@@ -52,6 +52,20 @@ describe('the client check', () => {
     expect(report.observations).toHaveLength(MODES.length)
   })
 
+  it('does not accuse a client that is slow to work again only in the longer trial', async () => {
+    const open = (target: string) => respClient(target, 'none')
+    const subject = { server: server.target, functions: [WRITE], open, view: server.view() }
+    const [first, second] = [
+      [0, QUICK.deadlineMs + 300, 0],
+      [0, 0, 2_500],
+    ]
+    const onTrial = (_: string, mode: string) => {
+      server.stallsMs = mode === 'server-lost' ? [...first, ...second] : []
+    }
+    const { findings } = await checkHonesty(subject, { ...QUICK, onTrial })
+    expect(findings.map(({ name }) => name)).toEqual(['not-reached'])
+  })
+
   it('detects a resent request by counting all requests when keys are not visible in them', async () => {
     const open = (target: string) => withHiddenKeys(target, 'resends')
     // Without a view of the data, the check needs ten polls within the deadline to see that the server has answered.
