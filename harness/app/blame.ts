@@ -4,7 +4,7 @@ import type { InputEvent, LossCause, TriedStep } from '../core/results/service.t
 import { outputsOf, ROWS } from '../core/service.ts'
 import type { App } from './app.ts'
 import type { Feed } from './feed.ts'
-import { causeInProducer, causeOfLoss } from './mistakes.ts'
+import { causeInProducer, causeOfLoss, isOvertaken } from './mistakes.ts'
 import type { BegunStep } from './steps.ts'
 
 /** A record keeps the first and the last events of a long trail. */
@@ -70,10 +70,13 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProdu
   const isOfSpare = (id: number) =>
     trails.seen.has('delivered') ? partitionOf(id) === partitionOf(feed.firstOfSpare) : id === feed.firstOfSpare
   const areLost = new Set(lost)
-  const isOvertaken = (id: number) => {
-    const later = trails.of(id).findLast(({ what }) => what === 'acknowledged')?.withLater
-    return later !== undefined && !areLost.has(later) && partitionOf(later) === partitionOf(id)
-  }
+  const finished = [...feed.ledger.inputs.keys()].filter((id) => !areLost.has(id)).sort((a, b) => a - b)
+  const finishedIn = Map.groupBy(finished, (id) => partitionOf(id))
+  const ofConsumer = (id: number) => ({
+    ...evidence,
+    isOfSpare: isOfSpare(id),
+    isOvertaken: isOvertaken(id, trails, finishedIn.get(partitionOf(id)) ?? []),
+  })
   const outboxRequests = isProducer ? trails.outboxRequests([...new Set(feed.ledger.shown)]) : undefined
   const ofProducer = (id: number) => ({
     ...evidence,
@@ -83,9 +86,7 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProdu
     lacksRow: feed.ledger.inputs.get(id)?.lacks?.includes(ROWS) === true,
   })
   const byCause = Map.groupBy(lost, (id) =>
-    isProducer
-      ? causeInProducer(trails.of(id), ofProducer(id))
-      : causeOfLoss(trails.of(id), { ...evidence, isOfSpare: isOfSpare(id), isOvertaken: isOvertaken(id) }),
+    isProducer ? causeInProducer(trails.of(id), ofProducer(id)) : causeOfLoss(trails.of(id), ofConsumer(id)),
   )
   return [...byCause]
     .map(([mistake, inputs]) => ({ ...(mistake && { mistake }), inputs, trail: shortened(trails.of(inputs[0] ?? 0)) }))

@@ -1,6 +1,7 @@
 /** Infers why an input was lost from what the relays saw of that input. The service's habits only choose among causes that fit it. */
+import { lowerBound } from '../core/lower-bound.ts'
 import { BROKERS, type Habit, type InputEvent, type ServiceMistake, type TriedStep } from '../core/results/service.ts'
-import { namesRow } from './trails.ts'
+import { namesRow, type Trails } from './trails.ts'
 
 export type Evidence = {
   readonly step: TriedStep['name']
@@ -42,6 +43,14 @@ export function causeOfLoss(events: readonly InputEvent[], evidence: Evidence): 
   return causeOfGivingUp({ earlier, last }, evidence)
 }
 
+/** True if the acknowledgement of this input also covered a later one of the `finished` inputs, whose ids ascend. */
+export function isOvertaken(id: number, trails: Pick<Trails, 'of'>, finished: readonly number[]): boolean {
+  const newestWith = (input: number) => trails.of(input).findLast(({ what }) => what === 'acknowledged')?.withLater
+  const newest = newestWith(id) ?? id
+  const between = finished.slice(lowerBound(finished, id + 1), lowerBound(finished, newest + 1))
+  return between.some((later) => (newestWith(later) ?? later) === newest)
+}
+
 /** The service gave the input up, although its result is missing. */
 function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake | undefined {
   const isCommitted = !evidence.endsWithCommit || attempts.last.some(isPassedFollower)
@@ -59,7 +68,8 @@ function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake
   if (sigterm >= 0 && (sigterm < ack || ack < 0)) return evidence.isOvertaken ? 'commits-ahead' : 'drops-at-shutdown'
   if (blocked === undefined && attempts.earlier.some(isRequest)) return 'skips-unfinished'
   // Without a view of the acknowledgement, only a kill shows that it came before any error.
-  const hasEnded = indexIn(last, 'killed', 'exited', 'terminated') >= 0
+  // Unless its requests can be seen, an input may have been finished before a SIGTERM.
+  const hasEnded = indexIn(last, 'killed', 'exited') >= 0 || (sigterm >= 0 && evidence.usualRequests > 0)
   const isCutShort = ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || hasEnded
   if (!isCutShort) return evidence.usualRequests === 0 ? causeOfVanishing(evidence) : undefined
   const isPublish = blocked?.place === BROKERS || evidence.usualRequests === 0

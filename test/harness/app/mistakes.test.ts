@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { causeOfLoss } from '../../../harness/app/mistakes.ts'
+import { causeOfLoss, isOvertaken } from '../../../harness/app/mistakes.ts'
 
 /** A word is an event of app1. `held:db` is a request to a database, `held:brokers` one to a broker, and `app2/` names another instance. */
 function trail(words) {
@@ -43,6 +43,7 @@ it.each([
   ['delivered terminated acknowledged', { habits: ['timed-commits'] }, 'drops-at-shutdown'],
   ['delivered terminated acknowledged', { isOvertaken: true }, 'commits-ahead'],
   ['delivered acknowledged terminated', {}, 'early-commit'],
+  ['delivered acknowledged terminated', { usualRequests: 0, step: 'faults', habits: ['leader-acks'] }, 'leader-acks'],
   ['delivered held:db killed', { habits: ['transient'] }, 'transient'],
   ['', { habits: ['transient'] }, 'transient'],
   ['', { habits: ['auto-ack'], step: 'kill-brokers' }, 'auto-ack'],
@@ -69,3 +70,10 @@ it.each([
     expect(causeOfLoss(events, { ...USUAL, habits: ['timed-commits'], waitsForAnyResult })).toBe(mistake)
   },
 )
+
+it('an input is overtaken only by a finished one that the same acknowledgement covered', () => {
+  // One commit covers 10, 11, 12 and 14, and another instance acknowledges 13.
+  const of = (id) => [{ what: 'acknowledged', ...(id < 13 && { withLater: 14 }) }]
+  const by = (finished) => isOvertaken(11, { of }, [finished])
+  expect([10, 12, 13, 14].map(by)).toEqual([false, true, false, true])
+})
