@@ -67,9 +67,9 @@ function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake
   const sigterm = indexIn(last, 'terminated')
   if (sigterm >= 0 && (sigterm < ack || ack < 0)) return evidence.isOvertaken ? 'commits-ahead' : 'drops-at-shutdown'
   if (blocked === undefined && attempts.earlier.some(isRequest)) return 'skips-unfinished'
-  // Without a view of the acknowledgement, only a kill shows that it came before any error.
   // Unless its requests can be seen, an input may have been finished before a SIGTERM.
   const hasEnded = indexIn(last, 'killed', 'exited') >= 0 || (sigterm >= 0 && evidence.usualRequests > 0)
+  // Without a view of the acknowledgement, only a kill shows that it came before any error.
   const isCutShort = ack < 0 ? error < 0 && indexIn(last, 'killed') >= 0 : error >= 0 || hasEnded
   if (!isCutShort) return evidence.usualRequests === 0 ? causeOfVanishing(evidence) : undefined
   const isPublish = blocked?.place === BROKERS || evidence.usualRequests === 0

@@ -87,7 +87,7 @@ export class StepRunner implements ServiceSteps {
     return this.tried.findLastIndex(({ beganNs }) => beganNs !== undefined)
   }
 
-  /** Says that nothing was tested, if none of the steps could do anything to this service. */
+  /** If no step could inject a fault into this service, this is the sentence that tells the user so. */
   get misfit(): string | undefined {
     const fitsNone = this.tried.length > 0 && this.tried.every(({ outcome }) => outcome === 'not-checked')
     return fitsNone ? 'no fault was injected, because no chosen step fits this service' : undefined

@@ -194,12 +194,12 @@ export class LineBook {
     return likely[tries % likely.length] as Occasion
   }
 
-  /** A line of the load also comes during every election, and the kill of a leader also brings the lines of a restart. */
+  /** The report names the mildest provocation of a line, because a harsher one brings the lines of the milder ones too. */
   #mildestOf(entry: Entry): Occasion {
     return this.#likelyOf(entry).toSorted((a, b) => this.#harshnessOf(a) - this.#harshnessOf(b))[0] as Occasion
   }
 
-  /** Returns the likeliest occasion, and then the others on which the line mostly came. */
+  /** Returns the provocation that is likeliest to bring this line, followed by those that brought it in over half of their tries. */
   #likelyOf({ occasions }: Entry): readonly Occasion[] {
     const shareOf = ({ provoker, times }: Occasion) => times / (this.#provocations.get(provoker) ?? 1)
     return [...occasions.values()]

@@ -5,7 +5,7 @@ export type TriedLine = {
   /** The fixed words of the lines of this kind. */
   readonly name: string
   readonly pattern: string
-  /** The mildest of the provocations in which the line mostly came. */
+  /** The mildest of the provocations that are likely to bring this line. */
   readonly cause: Provocation
   /** This field and the next count only the faults that a measurement confirmed. */
   readonly holds: number
