@@ -172,7 +172,7 @@ function sentenceOf(effects: EffectsHistory, { name, number, view, read, earlier
   switch (name) {
     case 'lost-input':
       if (rules.hasBrokerFacts)
-        return `${accepted}, but the results lack it, although the service has ended and the broker will not deliver it again`
+        return `${accepted}, but the results lack it, although the service has ended and it waits nowhere on the broker`
       return `${accepted}, but ${aRead} lacks its effect, although every probe had been handled and nothing had changed for ${formatDurationMs(rules.quietMs)}`
     case 'overdue-effect':
       return `${accepted}, but ${aRead} still lacks its effect after the limit of ${formatDurationMs(rules.withinMs ?? 0)}`

@@ -39,8 +39,8 @@ export function halfDoubts(ledger: Ledger, afterId: number, leftovers: Leftovers
 export function halfAnomaly({ name, inputs }: HalfDone, ledger: Ledger): Anomaly {
   const [first = 0] = inputs
   const lacks = listed(ledger.inputs.get(first)?.lacks ?? [])
-  const all = inputs.length === 1 ? '' : `; ${inputs.length} inputs have ${HALVES[name]}`
-  return { name, sentence: `input ${first} has a result, but none in ${lacks}${all}`, ops: [] }
+  const all = inputs.length === 1 ? '' : `; ${inputs.length} inputs are half done in this way`
+  return { name, sentence: `input ${first} has ${HALVES[name]}: it is missing from ${lacks}${all}`, ops: [] }
 }
 
 /** Says which results the inputs after `afterId` lack although they have others, if any do. */
