@@ -25,6 +25,7 @@ const abort = () => current.stopping.abort(new EnvironmentError('INTERRUPTED', '
 const observer: Observer = {
   runsAtOnce: () => current.runsAtOnce,
   onBegun: (text) => send({ kind: 'begun', text }),
+  onStarted: (text) => send({ kind: 'started', text }),
   onMessage: (text) => send({ kind: 'message', text }),
   onViolation: () => send({ kind: 'violation' }),
   onStep: (text) => send({ kind: 'progress', text }),

@@ -22,7 +22,7 @@ export type JobOrder =
 export type JobNews =
   | PoolAnswer
   | { readonly kind: 'violation' }
-  | { readonly kind: 'begun' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
+  | { readonly kind: 'begun' | 'started' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 
 /** A child exits with this code if it could not remove its cluster. */
 export const NOT_REMOVED = 75
@@ -63,7 +63,8 @@ class Jobs<Task, Result> {
     }
   }
 
-  #follow(child: ChildProcess, { onBegun, onMessage, onProgress, onViolation }: Observer): Promise<Result> {
+  #follow(child: ChildProcess, observer: Observer): Promise<Result> {
+    const { onBegun, onStarted, onMessage, onProgress, onViolation } = observer
     const { promise, resolve, reject } = Promise.withResolvers<Result>()
     let directory: string | undefined
     let isViolated = false
@@ -78,7 +79,8 @@ class Jobs<Task, Result> {
       const [oldest] = this.#busy
       // The one status line follows the oldest task, since it would otherwise flicker. A violation is always passed on.
       if (kind === 'progress' && (child === oldest || isViolated))
-        onProgress?.(() => `${text} · ${this.#busy.size} running`, isUrgent)
+        onProgress?.(() => (this.#busy.size > 1 ? `${text} · ${this.#busy.size} running` : text), isUrgent)
+      if (kind === 'started') onStarted?.(text)
       if (kind === 'begun') {
         directory = text
         onBegun?.(text)

@@ -159,6 +159,8 @@ export type ClusterAbilities = {
   readonly reportsStatus?: true
   /** This is set if the user has declared that reads may be stale. */
   readonly hasWeakReads?: true
+  /** The shortest election timeout, if an earlier form has measured it. */
+  readonly electionMs?: number
 }
 
 export type ScriptContext = {
@@ -235,8 +237,13 @@ export type ScenarioForm = {
   readonly hasFixedSize?: true
   /** Set this if a correct system may never reach the situation. Unless the user names the form, a miss is then listed as not tested. */
   readonly isOptional?: true
-  /** Set this if the script must react faster than a busy machine allows. On real servers, no other job then runs beside it. */
+  /**
+   * Set this if the script must react faster than a busy machine allows. On real servers, no other job then runs beside it. Only
+   * an optional form of `ordeal guarantees` first gets one try beside the others.
+   */
   readonly runsAlone?: true
+  /** Set this if the form catches many mistakes. On real servers, it then begins before the forms without it. */
+  readonly runsEarly?: true
   /** The fault families that only this variant of the scenario needs, in addition to the scenario's own `uses`. */
   readonly uses?: DirectedScenario['uses']
 }

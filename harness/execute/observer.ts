@@ -10,6 +10,8 @@ export type Observer = {
    * the folder exists.
    */
   readonly onBegun?: (directory: string) => void
+  /** This callback receives how the name of an attempt's cluster begins, once that cluster is ready. */
+  readonly onStarted?: (prefix: string) => void
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void
   /**

@@ -11,6 +11,7 @@ import { clientFileOf } from '../plugins/vendor-config.ts'
 import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
 import { withInferredLeader } from '../runtime/leader/inferred-leader.ts'
 import { tryLeader } from '../runtime/leader/try-leader.ts'
+import type { SpareSites } from '../runtime/spare-sites.ts'
 import { type ClusterSpec, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
 import { checkCombination } from '../scenario/check-scenario.ts'
 import { type Refusals, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
@@ -31,6 +32,10 @@ export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs'> & {
   readonly families?: readonly FaultFamily[]
   /** The ports to provide besides those of the families. */
   readonly ports?: readonly PortName[]
+  /** The images, if the caller has got them for an earlier cluster. */
+  readonly images?: ClusterImages | undefined
+  /** If given, the cluster takes its network and helpers from here, and leaves them for the next one. */
+  readonly spares?: SpareSites | undefined
 }
 
 export type PreparedCluster<Spec> = {
@@ -54,20 +59,21 @@ export type PreparedCluster<Spec> = {
 export async function prepareCluster<Spec extends ClusterSpec>(
   system: System,
   given: Spec,
-  { functions = [], queues = [], families = [], ports: otherPorts = [], wantsBriefLogs = false }: ClusterNeeds,
+  needs: ClusterNeeds,
   observer: Partial<RunProgress>,
 ): Promise<PreparedCluster<Spec>> {
+  const { functions = [], queues = [], families = [], ports: otherPorts = [], wantsBriefLogs = false, spares } = needs
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
   for (const warning of unfitOptionWarnings(system, given)) sayOnce(observer, warning)
   if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
-  const images = await getImages(system, given, observer)
+  const images = needs.images ?? (await getImages(system, given, observer))
   // Validate the options again, because the first validation did not know which server version the image contains.
   if (images !== undefined && images.version !== given.version)
     checkCombination(system, { ...given, version: images.version, functions })
   const spec = images === undefined ? given : pinImages(given, images)
   observer.onStage?.('start')
-  const needed = [...new Set([...otherPorts, ...families.flatMap(({ needs }) => needs)])]
+  const needed = [...new Set([...otherPorts, ...families.flatMap((family) => family.needs)])]
   const refusals = {
     // An exact step needs the launcher, as a hold does, whichever fault it injects.
     ...(await tryWhatIsNeeded(system, needed.includes('lines') ? [...families, hold] : families)),
@@ -76,7 +82,8 @@ export async function prepareCluster<Spec extends ClusterSpec>(
 
   async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
     invariant(system.runtime === 'containers', 'only a real system has servers to start')
-    const options = { directory, signal, onProgress: onStep, onMessage, images, client: clientFileOf(system, spec) }
+    const client = clientFileOf(system, spec)
+    const options = { directory, signal, onProgress: onStep, onMessage, images, spares, client }
     let cluster = await startServers(system, { ...spec, wantsBriefLogs }, options, ports)
     try {
       await tryLeader(cluster, onMessage, { signal })

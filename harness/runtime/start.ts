@@ -25,6 +25,7 @@ import { acceptingFollowers } from './leader/refusing-followers.ts'
 import { readyLimitMs } from './readiness.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
+import type { SpareSites } from './spare-sites.ts'
 
 type RuntimeOptions = {
   /** The run's folder. The containers are named after it, together with the process id and a random suffix. */
@@ -36,6 +37,7 @@ type RuntimeOptions = {
   /** The result of `getImages` for the same system and scenario. */
   readonly images: ClusterImages | undefined
   readonly client?: ClientFile | undefined
+  readonly spares?: SpareSites | undefined
 }
 
 /** The parts of a scenario that determine how its real cluster is started. */
@@ -135,9 +137,10 @@ export function runPrefix(directory: string): string {
 export async function startServers(
   given: ContainerSystem,
   spec: ClusterSpec,
-  { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } }: RuntimeOptions,
+  options: RuntimeOptions,
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
+  const { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } } = options
   noteSecrets(process.env)
   const { nodes, roles, settings, version, limits, attached, seed = 0, wantsBriefLogs } = spec
   const called = nodesWithClients(nodeNames(nodes), roles ?? given.roles)
@@ -171,7 +174,8 @@ export async function startServers(
   const docker = await import('./docker/cluster.ts')
   try {
     const sizes = { nodes, ...(limits && { limits }), ...(wantsBriefLogs && { wantsBriefLogs }) }
-    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports, onWarning: onMessage })
+    const wanted = { ...common, ...sizes, ...chosen, ports, onWarning: onMessage }
+    return await docker.startCluster(system, wanted, options.spares)
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
     const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`

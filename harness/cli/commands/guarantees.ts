@@ -19,22 +19,18 @@ import { entryPoint } from '../../core/entry-points.ts'
 import { invariant } from '../../core/errors.ts'
 import { readOption } from '../../core/option-rows.ts'
 import type { Expectation } from '../../core/scenario.ts'
-import { executeAttempt } from '../../execute/directed/container-attempts.ts'
+import { executeAttempt, type RealAttempt } from '../../execute/directed/container-attempts.ts'
 import { withProject } from '../../execute/directed/own-project.ts'
 import { checkAccept, type PreparedAttempt, type ScriptOptions } from '../../execute/directed/prepare-attempts.ts'
 import { prepareOnSystems } from '../../execute/directed/prepare-on-systems.ts'
-import {
-  type FormResult,
-  type FormsOptions,
-  repeatTry,
-  reportedForm,
-  runForms,
-} from '../../execute/directed/run-forms.ts'
+import { type FormResult, hasOwnCluster } from '../../execute/directed/real-forms.ts'
+import { type FormsOptions, repeatTry, reportedForm, runForms } from '../../execute/directed/run-forms.ts'
 import { storedHistory } from '../../execute/directed/stored-attempt.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
+import { SpareSites } from '../../runtime/spare-sites.ts'
 import { allOnAvailableVersion } from '../../scenario/choose-version.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
@@ -56,7 +52,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   })
   const { out, stopOnViolation } = given
   const repeat = readOption(given, 'repeat') ?? 1
-  const jobs = jobsOf(words, given)
+  const jobs = jobsOf(words, given, prepared)
   const expected = readOption(given, 'expect')
   // If this command ends in an error, a build server must not find the result of an earlier one.
   removeGuaranteesJunit(out)
@@ -117,26 +113,39 @@ async function prepareForms(
   return checkAccept(prepareOnSystems(names, systems, onCluster, randomSeed(), onLeftOut))
 }
 
-type AttemptTask = Pick<PreparedAttempt, 'spec' | 'versionWarnings'> & { readonly label: string }
+type AttemptTask = Pick<RealAttempt, 'spec' | 'versionWarnings' | 'images' | 'yieldsIfShared' | 'triesBefore'> & {
+  readonly label: string
+}
 
-function jobsOf(words: readonly string[], given: GuaranteesOptions): Pick<FormsOptions, 'jobs' | 'attemptInJob'> {
+/** Returns how to run attempts in other processes, unless it is already clear that one will run at a time. */
+function jobsOf(
+  words: readonly string[],
+  given: GuaranteesOptions,
+  toRun: readonly PreparedAttempt[],
+): Pick<FormsOptions, 'jobs' | 'attemptInJob'> {
   const jobs = readOption(given, 'jobs')
-  if ((jobs ?? 1) === 1) return { jobs }
+  const attempts = toRun.filter(hasOwnCluster).length * (readOption(given, 'repeat') ?? 1)
+  if ((jobs ?? attempts) <= 1) return { jobs }
   const run = inJobs<AttemptTask, Tries>(entryPoint('harness/cli/commands/guarantees').href, words, given)
   return {
     jobs,
-    attemptInJob: ({ spec, versionWarnings = [] }, label, _, observer) =>
-      run({ spec, versionWarnings, label }, observer),
+    attemptInJob: (
+      { spec, versionWarnings = [], images, yieldsIfShared = false, triesBefore = 0 },
+      label,
+      _,
+      observer,
+    ) => run({ spec, versionWarnings, images, yieldsIfShared, triesBefore, label }, observer),
   }
 }
 
 /** @public A child process of `--jobs` calls this. */
 export async function prepareJob(words: readonly string[], given: GuaranteesOptions) {
   const prepared = await prepareForms(words, given, () => {})
+  const spares = new SpareSites()
   return ({ spec, label, ...rest }: AttemptTask, observer: Observer) => {
     const form = prepared.find((each) => each.spec.system === spec.system && formName(each.spec) === formName(spec))
     invariant(form?.system.runtime === 'containers', 'a job prepares the same forms as its parent')
-    return executeAttempt({ ...form, ...rest, system: form.system, spec }, label, given.out, observer)
+    return executeAttempt({ ...form, ...rest, system: form.system, spec, spares }, label, given.out, observer)
   }
 }
 

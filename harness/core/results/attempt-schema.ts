@@ -19,6 +19,7 @@ export const attemptSchema = v.strictObject({
   recoveryMs: v.optional(v.pipe(v.number(), v.minValue(0))),
   accept: v.optional(v.picklist(ACCEPTED.choices)),
   earlierStalls: v.optional(v.array(v.picklist(STALL_NAMES))),
+  electionMs: v.optional(v.pipe(v.number(), v.minValue(0))),
   attempt: v.pipe(v.number(), v.integer(), v.minValue(1)),
   isOptional: v.optional(v.literal(true)),
 })

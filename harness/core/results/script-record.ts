@@ -61,6 +61,8 @@ export type AttemptSpec = {
   readonly accept?: Accepted
   /** The stalls that earlier attempts of the same command have found. This attempt does not wait them out again. */
   readonly earlierStalls?: readonly StallName[]
+  /** The shortest election timeout, as an earlier attempt of the same command has measured it. */
+  readonly electionMs?: number
   /** If set, the form is optional and the user did not name it. A miss is then listed as not tested, and fails nothing. */
   readonly isOptional?: true
   /** The attempt's number, from 1. A scenario that did not reach its situation is tried again on a fresh cluster. */
@@ -100,6 +102,9 @@ export type Retrying = {
 
 /** The name under which `results` has the closing reads of a form from outside. */
 export const CLOSING_READS = 'closing-reads'
+
+/** The name under which `story.numbers` has the election timeout that a form has measured on real servers. */
+export const ELECTION_MS = 'election-ms'
 
 export const STALLED = 'majority-stalled'
 /** A majority may stall under the script's faults, or even after all of them have healed. */

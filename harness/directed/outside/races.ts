@@ -4,6 +4,7 @@ import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { holdersOf } from '../../core/found-value.ts'
+import { ELECTION_MS } from '../../core/results/script-record.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
 import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
@@ -36,8 +37,15 @@ function* serves(store: Store, node: string, deadlineMs: number, readsFirst: boo
   )
 }
 
-/** Estimates the shortest election timeout in ms. It pauses the leader, because TCP needs long to recover from a cut. */
+/** Returns the shortest election timeout in ms. On real servers, later forms take it from this one's notes. */
 export function* electionTimeout(store: Store): Step<number> {
+  const timeoutMs = store.abilities?.electionMs ?? (yield* measureTimeout(store))
+  if (!store.abilities?.isSimulated) store.tell.number(ELECTION_MS, timeoutMs)
+  return timeoutMs
+}
+
+/** Times a few elections. It pauses the leader, because TCP needs long to recover from a cut. */
+function* measureTimeout(store: Store): Step<number> {
   const samples: number[] = []
   const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
   let readsFirst = true

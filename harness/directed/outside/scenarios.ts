@@ -16,7 +16,7 @@ import { raceVotes } from './votes.ts'
 
 type Form = Pick<
   ScenarioForm,
-  'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize' | 'runsAlone'
+  'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize' | 'runsAlone' | 'runsEarly'
 > & {
   readonly nodes?: number
   script(store: Store): Script
@@ -68,10 +68,12 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
     'first-read': {
       summary: 'the leader is killed right after it acknowledged, and reads meet the new leader at its first moment',
       script: firstRead,
+      runsEarly: true,
     },
     'holders-crash': {
       summary: 'all nodes that have the write are killed, and the leader does not return',
       script: (store) => holdersCrash(store, 'kill'),
+      runsEarly: true,
     },
     'deposed-leader-reads': {
       summary: 'reads wait at a paused leader while the others elect another and write',
@@ -100,6 +102,7 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
       'leader-alone': {
         summary: 'only the isolated leader has the write, the others elect, and later it leads again',
         script: (store) => rolledBack(store, 1),
+        runsEarly: true,
       },
       'with-follower': {
         nodes: 5,
@@ -145,7 +148,10 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
     'survives',
     'no old log, message or vote undoes an acknowledged write (Raft paper, Figure 2)',
     {
-      'longer-older-log': optional('a deposed leader with a longer but older log stands for election', longerOlderLog),
+      'longer-older-log': {
+        ...optional('a deposed leader with a longer but older log stands for election', longerOlderLog),
+        runsEarly: true,
+      },
       'late-replies': optional(
         'replies to earlier entries reach a leader that cannot send its later ones',
         lateReplies,

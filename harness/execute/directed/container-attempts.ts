@@ -22,17 +22,25 @@ import { tearDown } from '../../run/run-scenario.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { CONTAINER_PORTS } from '../../runtime/docker/port-names.ts'
 import { undoLater } from '../../runtime/host/cleanup.ts'
+import { runPrefix } from '../../runtime/start.ts'
 import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { displayPath } from '../display-path.ts'
 import { type Observer, sharingOf } from '../observer.ts'
 import { commandOfPages } from '../pasteable.ts'
-import { prepareCluster } from '../prepare-cluster.ts'
+import { type ClusterNeeds, prepareCluster } from '../prepare-cluster.ts'
 import { ownVersions } from '../version.ts'
 import { Waits } from '../waits.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
 
-export type RealAttempt = PreparedAttempt & { readonly system: ContainerSystem }
+export type RealAttempt = PreparedAttempt &
+  Pick<ClusterNeeds, 'images' | 'spares'> & {
+    readonly system: ContainerSystem
+    /** If set, an attempt that has shared the machine makes no further try, because its caller will repeat it alone. */
+    readonly yieldsIfShared?: boolean
+    /** The tries that the attempt has made beside other jobs. They do not count towards its limit. */
+    readonly triesBefore?: number
+  }
 
 /**
  * Runs the script on fresh clusters until it forces its intended situation or the tries run out, because timing differs from one
@@ -47,13 +55,14 @@ export async function executeAttempt(
   const waits = new Waits(observer)
   const tries: KeptTry[] = []
   try {
-    for (let attempt = 1; ; attempt++) {
+    for (let attempt = 1 + (prepared.triesBefore ?? 0); ; attempt++) {
       const onStep = (step: string) =>
         waits.observer.onStep?.(`${label}${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
       const spec = { ...prepared.spec, attempt }
       const { record, folder } = await tryOnce({ ...prepared, spec }, out, { ...waits.observer, onStep })
       tries.push({ record, folder })
-      if (!isRetried(record, attempt)) return tries
+      const yields = prepared.yieldsIfShared === true && (observer.runsAtOnce?.() ?? 1) > 1
+      if (yields || !isRetried(record, tries.length)) return tries
       waits.observer.onMessage?.(
         `${folder} did not reach its situation, so another try follows: ${whyNotReached(record)}`,
       )
@@ -68,11 +77,11 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
 
   // 1. Get the images, make sure that this machine can inject the script's faults, and create the try's folder.
-  const { scenario, system, spec: given, copies } = prepared
+  const { scenario, system, spec: given, copies, images, spares } = prepared
   // Scripts use the common faults without declaring them, so request those here: a compose project prepares only requested faults.
   const ports = given.attached === undefined ? [] : CONTAINER_PORTS
   const needs = { functions: functionsOf(system, scenario), families: familiesOf(scenario, given.form), ports }
-  const servers = await prepareCluster(system, given, needs, observer)
+  const servers = await prepareCluster(system, given, { ...needs, images, spares }, observer)
   const spec = servers.spec
   refuseLacking(scenario, system, spec, servers.refusals)
   // A black-box scenario delays packets if this host supports that, and otherwise runs without delays.
@@ -97,6 +106,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
     const beganMs = performance.now()
     cluster = keepingLogs(await servers.start(store.directory), store)
     const startMs = Math.round(performance.now() - beganMs)
+    observer.onStarted?.(runPrefix(store.directory))
     const logged = withLoggedClients(cluster, log)
     const times = { startMs, zeroAt: new Date(), monotonicNs: process.hrtime.bigint }
     await runContainerAttempt({ ...parts, ...forRecord, ...times }, logged)

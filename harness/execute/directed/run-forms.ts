@@ -1,39 +1,21 @@
 /** The command line, suites, vitest and bisect all run directed scenarios through this file. */
-import { countsOf, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
+import { countsOf, type FormAttempts, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { whyUntested } from '../../../reports/guarantee-limits.ts'
 import { listed } from '../../core/listed.ts'
-import {
-  accepts,
-  hasServerFinding,
-  isMissExcused,
-  type ScriptRecord,
-  STALL_NAMES,
-  STALLED,
-  type StallName,
-} from '../../core/results/script-record.ts'
+import { accepts, hasServerFinding, isMissExcused, STALLED } from '../../core/results/script-record.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
-import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
-import { getImages } from '../prepare-cluster.ts'
-import { executeAttempt, type RealAttempt } from './container-attempts.ts'
+import { executeAttempt } from './container-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
+import { type FormResult, RealForms, type RealOptions } from './real-forms.ts'
 import { simulateAndKeep } from './simulated-attempt.ts'
-import { type SimulatedForm, type SimulatedOptions, simulatedForms } from './simulated-attempts.ts'
+import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
 
 /** One stall may come from a rare race, which the next form need not meet. */
 const OPENING_STALLS_MAX = 2
 
-export type FormResult = {
-  readonly attempts: FormAttempts
-  /** The data that `--json` prints for this form (one variant of a directed scenario). */
-  readonly json: unknown
-}
-
-export type FormsOptions = SimulatedOptions & {
-  /** Runs an attempt in another process. It is needed for several `jobs` on real clusters. */
-  readonly attemptInJob?: typeof executeAttempt
-  readonly stopOnViolation?: boolean | undefined
+export type FormsOptions = RealOptions & {
   /** Called for each configuration of a scenario that is skipped because of an earlier result, or is optional and proved nothing. */
   readonly onLeftOut?: (form: LeftOutForm) => void
   /** Gets the attempts of an optional form that proved nothing. They are not yielded, so that they decide no verdict. */
@@ -92,77 +74,10 @@ async function* runEach(
       // The worker threads run queued scenarios ahead of time, so they must be restarted if the caller has cancelled some.
       if (waiting.size < later) break
     }
-  for await (const form of realForms(waiting, options, observer)) {
+  for await (const form of new RealForms(waiting, options, observer).run()) {
     yield form
     strikeOff(waiting, form.attempts, earlier, options)
   }
-}
-
-export function runsAlone({ system, scenario, spec }: PreparedAttempt): boolean {
-  return system.runtime !== 'sim' && scenario.forms.some((form) => form.name === spec.form && form.runsAlone)
-}
-
-/** A form whose first attempt has begun. `begun` counts its attempts, and `attempts` has those that have ended. */
-type OpenForm = { readonly form: RealAttempt; readonly attempts: Tries[]; begun: number }
-
-/** Takes the forms out of `waiting` in turn, keeps up to `jobs` attempts under way, and yields each form when it ends. */
-async function* realForms(
-  waiting: Set<PreparedAttempt>,
-  options: FormsOptions,
-  observer: Observer,
-): AsyncGenerator<FormResult> {
-  const { repeat, out, stopOnViolation, jobs = 1, attemptInJob = executeAttempt } = options
-  const checked = new Set<string>()
-  const running = new Map<Promise<Tries>, OpenForm>()
-  const ended: Tries[] = []
-  let isStopped = false
-  const needsMore = (open: OpenForm) => open.begun < repeat && !isStopped
-  const openNext = async (): Promise<OpenForm | undefined> => {
-    const [next] = waiting
-    if (next === undefined || next.system.runtime === 'sim') return undefined
-    const { system, spec, scenario } = next
-    waiting.delete(next)
-    if (isFromOutside(next) && !checked.has(system.name)) {
-      checked.add(system.name)
-      await checkWithoutServer(system, spec.settings, scenario.functions)
-    }
-    if (jobs > 1) await getImages(system, spec, observer) // Each job would otherwise build the same image.
-    return { form: { ...next, system }, attempts: [], begun: 0 }
-  }
-  let latest: OpenForm | undefined
-  for (;;) {
-    while (running.size < jobs && !isStopped) {
-      const unfinished: OpenForm | undefined = latest && needsMore(latest) ? latest : undefined
-      const [next] = unfinished ? [unfinished.form] : waiting
-      if (next && running.values().some(({ form }) => runsAlone(form) || runsAlone(next))) break
-      const open: OpenForm | undefined = unfinished ?? (await openNext())
-      if (open === undefined) break
-      latest = open
-      open.begun += 1
-      const label = `${formName(open.form.spec)}${repeat === 1 ? '' : ` ${open.begun}/${repeat}`}`
-      const attempt = attemptInJob(withEarlierStalls(open.form, ended), label, out, observer)
-      attempt.catch(() => {}) // The race below rethrows the error.
-      running.set(attempt, open)
-    }
-    if (running.size === 0) return
-    const [attempt, open] = await Promise.race([...running].map((entry) => entry[0].then(() => entry)))
-    running.delete(attempt)
-    const { form, attempts, begun } = open
-    attempts.push(await attempt)
-    ended.push(await attempt)
-    if (stopOnViolation && attempts.at(-1)?.at(-1)?.record.verdict === 'invalid') isStopped = true
-    if (attempts.length === begun && !needsMore(open))
-      yield { attempts: formOf(form.spec, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
-  }
-}
-
-function withEarlierStalls(form: RealAttempt, ended: readonly Tries[]): RealAttempt {
-  const hasWaitedOut = (name: StallName, { stall, violations }: ScriptRecord) =>
-    name === STALLED ? stall?.status === 'found' && stall.sign !== 'exit' : violations?.includes(name)
-  const earlierStalls = STALL_NAMES.filter((name) =>
-    ended.flat().some(({ record }) => hasWaitedOut(name, record) && record.plan.system === form.spec.system),
-  )
-  return earlierStalls.length === 0 ? form : { ...form, spec: { ...form.spec, earlierStalls } }
 }
 
 /** Moves the form that has ended from `waiting` to `earlier`, and drops the forms that its result cancels. */

@@ -37,7 +37,7 @@ export type SimulatedOptions = {
   readonly repeat: number
   /** The folder below which attempts are kept. */
   readonly out: string
-  /** The most attempts at once. By default that is one for each core in the simulator, and one on real clusters. */
+  /** The most attempts at once. In the simulator, the default is one for each core. */
   readonly jobs?: number | undefined
 }
 

@@ -232,6 +232,7 @@ function abilitiesOf({ system, spec, runtime: { cluster }, canDelay = true }: At
     canDelay: canDelay && cluster.ports.names.includes('quality'),
     ...(cluster.terms && { reportsStatus: true }),
     ...(spec.weakReads && { hasWeakReads: true }),
+    ...(spec.electionMs !== undefined && { electionMs: spec.electionMs }),
   }
 }
 

@@ -51,7 +51,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const nowNs = () => Number(monotonicNs() - startNs)
   const copyLogs = logCopier(cluster, store, parts.raftLog)
   const stopwatch = new Stopwatch(['script', 'evidence'], () => nowNs() / 1e6)
-  const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs)
+  const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs, 'slower while calm')
   await termWatch?.begin(0)
   const faults = observeFaults(termWatch?.cluster ?? cluster, { store, system: parts.system, monotonicNs: nowNs })
   const runtime = new ContainerRuntime(faults.cluster, nowNs, signal, Number(startNs), copyLogs)

@@ -13,18 +13,23 @@ import { Clients } from './clients.ts'
 const PAUSE_MS = 50
 /** A node whose thread was held may act on outdated beliefs for only a few milliseconds, so it is asked without a pause for this long. */
 const CLOSE_NS = 500e6
+/** A watch that saves processor time asks only this often, once no fault has begun and no answer has changed for `afterNs`. */
+const CALM = { afterNs: 2e9, everyNs: 300e6 }
 const NO_SPAN = -1
 const QUOTED = { roles: 6, characters: 40 }
 const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
 const LOSES_SYNCED_DATA = ['data wipe', 'data restore', 'disk lie', 'disk flip', 'disk truncate']
+
+type Pace = 'steady' | 'slower while calm'
 
 export function termWatchOf(
   cluster: AsyncCluster,
   system: { readonly reportsStatus?: true; readonly roles?: Roles } | undefined,
   { roles = system?.roles }: { readonly roles?: Roles | undefined },
   clockNs: () => number,
+  pace: Pace = 'steady',
 ): TermWatch | undefined {
-  return system?.reportsStatus && new TermWatch(cluster, nodesWithClients(cluster.nodes, roles), clockNs)
+  return system?.reportsStatus && new TermWatch(cluster, nodesWithClients(cluster.nodes, roles), clockNs, pace)
 }
 
 class TermWatch implements RunObserver {
@@ -41,14 +46,17 @@ class TermWatch implements RunObserver {
    */
   readonly #held = new Map<string, { status?: string; untilNs: number }>()
   readonly #clockNs: () => number
+  readonly #pace: Pace
   #zeroNs = 0
+  #changedNs = 0
   #polling: Promise<unknown> | undefined
 
-  constructor(cluster: AsyncCluster, members: readonly string[], clockNs: () => number) {
+  constructor(cluster: AsyncCluster, members: readonly string[], clockNs: () => number, pace: Pace) {
     const ports = { ...cluster.ports, perform: (step: PortStep) => this.#perform(cluster, step) }
     this.cluster = { ...cluster, ports, terms: () => this.terms.spans }
     this.#members = members
     this.#clockNs = clockNs
+    this.#pace = pace
   }
 
   async begin(zeroNs: number = this.#clockNs()): Promise<void> {
@@ -77,6 +85,7 @@ class TermWatch implements RunObserver {
     for (const node of dead) this.#dead.add(node)
     if (step.port === 'lines') await this.#noteHold(step)
     await ports.perform(step)
+    this.#changedNs = this.#nowNs()
     if (step.do === 'start') for (const node of dead) this.#dead.delete(node)
   }
 
@@ -91,6 +100,11 @@ class TermWatch implements RunObserver {
   #isClose(node: string): boolean {
     const { untilNs = 0 } = this.#held.get(node) ?? {}
     return this.#nowNs() < untilNs && untilNs < Infinity
+  }
+
+  #isDue(askedNs: number): boolean {
+    const nowNs = this.#nowNs()
+    return this.#pace === 'steady' || nowNs < this.#changedNs + CALM.afterNs || nowNs >= askedNs + CALM.everyNs
   }
 
   /** Returns true if this answer may show a state that a held thread has changed only in part. */
@@ -120,8 +134,11 @@ class TermWatch implements RunObserver {
         })
       return open !== undefined
     }
+    let askedNs = 0
     await until({ withinMs: Infinity, everyMs: PAUSE_MS }, async () => {
       if (signal.aborted) return true
+      if (!this.#isDue(askedNs)) return false
+      askedNs = this.#nowNs()
       let isAnswered = await ask()
       while (isAnswered && this.#isClose(node)) isAnswered = await ask()
       // A failure may have cost a new client process, so the next request waits longer.
@@ -140,8 +157,10 @@ class TermWatch implements RunObserver {
     const role = (['leader', 'candidate'] as const).find((each) => each === said) ?? 'follower'
     const [{ spans }, fromNs] = [this.terms, this.#nowNs()]
     const span = spans[last]
-    if (span?.term !== value.term || span.role !== role)
+    if (span?.term !== value.term || span.role !== role) {
+      this.#changedNs = fromNs
       return spans.push({ node, term: value.term, role, fromNs, toNs: fromNs, answers: 1 }) - 1
+    }
     spans[last] = { ...span, toNs: sentNs, answers: span.answers + 1 }
     return last
   }

@@ -23,17 +23,18 @@ export type ClusterNetwork = {
   readonly proxy: PeerProxy | undefined
 }
 
-type Place = { readonly name: string; readonly labels: Labels; readonly helperImage: string }
+/** `network` is the engine's id of the network. */
+export type EngineNetwork = { readonly network: string; readonly subnet: string }
 
-/** The caller closes any tunnel and stops the proxy. It also removes the network, by its labels, even if this call fails. */
-export async function makeNetwork(
+type Place = EngineNetwork & { readonly labels: Labels; readonly helperImage: string }
+
+/** The caller closes any tunnel and stops the proxy. */
+export async function layOutNetwork(
   system: ContainerSystem,
   { run, version, settings, wantsBriefLogs, nodes: count, onProgress }: NetworkOptions,
   engine: Engine,
-  { name, labels, helperImage: image }: Place,
+  { network, subnet, labels, helperImage: image }: Place,
 ): Promise<ClusterNetwork> {
-  onProgress?.(`making the network ${name}`)
-  const { network, subnet } = await createNetwork(engine.docker, name, labels)
   const nodes = nodeNames(count).map((name, i) => ({ name, address: addressIn(subnet, i), ...system.roles?.[i] }))
   const addresses = () => nodes.map(({ address }) => address)
   const hasProxy = system.usesPeerProxy?.(settings) === true
@@ -72,7 +73,7 @@ export async function createNetwork(
   name: string,
   labels: Labels,
   reach: 'routed' | 'internal' = 'routed',
-): Promise<{ readonly network: string; readonly subnet: string }> {
+): Promise<EngineNetwork> {
   const refusals: string[] = []
   for (const subnet of await requireSubnets(docker)) {
     try {

@@ -8,15 +8,16 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import type { PortName } from '../../contracts/ports.ts'
-import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
+import { messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
 import { undoLater } from '../host/cleanup.ts'
 import { askOnce, awaitReady, withSetup } from '../readiness.ts'
+import type { SpareSites } from '../spare-sites.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
-import { type ClusterNetwork, isIsolated, makeNetwork } from './cluster-network.ts'
-import { clusterPorts } from './cluster-ports.ts'
+import { type ClusterNetwork, isIsolated, layOutNetwork } from './cluster-network.ts'
+import { type ClusterPorts, clusterPorts } from './cluster-ports.ts'
 import { containerWatch } from './container-watch.ts'
 import { type ClusterDisks, disksFor, requireDataPaths } from './disk/cluster-disks.ts'
 import { DiskPort } from './disk/disk-port.ts'
@@ -26,19 +27,18 @@ import { requireImage } from './images/images.ts'
 import { linksTag } from './images/links-image.ts'
 import { packagesIn } from './images/packages.ts'
 import { allDone } from './in-turn.ts'
-import { clusterLabels, type Labels } from './labels.ts'
 import { LimitWatch } from './limit-watch.ts'
 import { Launchers } from './lines/launchers.ts'
 import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
 import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
-import { createLease, type Lease } from './reaping/lease.ts'
-import { removeCluster } from './reaping/reaper.ts'
-import { requireRunName } from './run-name.ts'
+import type { Lease } from './reaping/lease.ts'
+import { prefixOf, requireRunName } from './run-name.ts'
 import { findValues } from './search/find-values.ts'
 import { serverProbe } from './server-probe.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
+import { Site } from './site.ts'
 import { systemQuestions } from './system-questions.ts'
 import { isClock, WallClockPort } from './wall-clock/wall-clock-port.ts'
 
@@ -106,63 +106,91 @@ const FEATURES_DEADLINE_MS = 1_000
 /**
  * Starts the nodes in containers, and resolves when every node answers. If that fails, it removes what it created and
  * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, TUNNEL_BROKEN,
- * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY.
+ * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY. If spare sites are `offered`, the cluster stands on one, and leaves its own there.
  */
-export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
-  refuseUnknown('startCluster()', options, OPTIONS)
-  requireRunName(options.run)
+export async function startCluster(
+  system: ContainerSystem,
+  given: ClusterOptions,
+  offered?: SpareSites,
+): Promise<AsyncCluster> {
+  refuseUnknown('startCluster()', given, OPTIONS)
+  requireRunName(given.run)
   const engine = await connectEngine()
-  const helperImage = linksTag()
-  const image = await requireImages(engine, options, helperImage)
-  const disks = await disksFor(system, options, engine.docker)
+  const image = await requireImages(engine, given, linksTag())
+  const disks = await disksFor(system, given, engine.docker)
+  // Disks and skewed clocks tie a helper to its server.
+  const spares = disks === undefined && !given.ports?.some(isClock) ? offered : undefined
+  const shape = JSON.stringify([system.name, given.nodes, isIsolated(system, given.settings)])
+  const site = spares?.take(shape) ?? new Site(engine.docker, given.run, spares !== undefined)
+  const options = { ...given, run: site.run }
   const administrator = new Administrator()
-  const labels = clusterLabels(options.run)
   const started = Promise.withResolvers<void>()
   const stopping = new AbortController()
-  const stopped = stopping.signal
-  let lease: Lease | undefined
-  let network: ClusterNetwork | undefined
-  let wallClocks: WallClockPort | undefined
-  let limits: LimitWatch | undefined
+  const parts: Parts = { disks, stopped: stopping.signal }
+  const keepSite = async (): Promise<boolean> => {
+    if (spares === undefined || parts.portsOnceReady === undefined || options.signal?.aborted) return false
+    await parts.portsOnceReady.close()
+    return spares.keep(shape, site)
+  }
   // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
   const stop = undoLater(async () => {
     stopping.abort()
     await started.promise
-    limits?.stop()
-    lease?.release()
+    parts.limits?.stop()
     try {
-      await wallClocks?.stop()
-      await Promise.all([network?.proxy?.stop(), administrator.stop()]).finally(() => disks?.close())
+      await parts.wallClocks?.stop()
+      await Promise.all([parts.network?.proxy?.stop(), administrator.stop()]).finally(() => disks?.close())
     } finally {
-      await network?.way.close()
-      await removeWhole(engine, labels)
+      await parts.network?.way.close()
+      if (!(await keepSite())) await site.remove()
     }
   }, leftOf(options))
-  const make = async (): Promise<Started> => {
-    lease = await createLease(engine.docker, helperImage, labels)
-    const taken = lease.take()
-    // Avoid an unhandled rejection. `taken` is awaited only after `network` is set, so that its failure also closes the network.
-    taken.catch(() => {})
-    const made = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
-    network = made
-    await taken
-    limits = await watchLimits(options, engine, made.layout)
-    const followClock = options.ports?.some(isClock) ? async (node: string) => wallClocks?.follow([node]) : undefined
-    const members = await startNodes(system, options, engine, { labels, disks, followClock }, made.layout, stopped)
-    wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
-    const program = await startClientProgram(engine.docker, options.clientImage, labels, made.way)
-    await made.way.confirm(system.clientPort)
-    return { ...made, ...members, program, wallClocks, disks, lease, limits, stopped }
-  }
   try {
-    const created = await make().finally(started.resolve)
+    const created = await makeParts(system, options, engine, site, parts).finally(started.resolve)
     const cluster = await assembleCluster(system, options, engine, created, image, stop)
     const ready = await whenReady(system, options, created, cluster)
-    return withPatience(await administrator.administer(ready, system, created, options.upgrade), created.nodes)
+    const administered = await administrator.administer(ready, system, created, options.upgrade)
+    parts.portsOnceReady = cluster.ports
+    return withPatience(administered, created.nodes)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
-    throw network?.way.lost.reason ?? disks?.lost.reason ?? error
+    throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error
   }
+}
+
+/** What has to be stopped with the cluster. Each part is entered as soon as it exists, since the start may fail at any step. */
+type Parts = Pick<Started, 'disks' | 'stopped'> & {
+  network?: ClusterNetwork
+  limits?: LimitWatch
+  wallClocks?: WallClockPort | undefined
+  portsOnceReady?: ClusterPorts
+}
+
+async function makeParts(
+  system: ContainerSystem,
+  options: ClusterOptions,
+  engine: Engine,
+  site: Site,
+  parts: Parts,
+): Promise<Started> {
+  const [{ labels }, { disks, stopped }, helperImage] = [site, parts, linksTag()]
+  const { lease, taken } = await site.lease(helperImage)
+  const place = { ...(await site.network(options.onProgress)), labels, helperImage }
+  const network = await layOutNetwork(system, options, engine, place)
+  parts.network = network
+  await taken
+  const limits = await watchLimits(options, engine, network.layout)
+  parts.limits = limits
+  const followClock = options.ports?.some(isClock)
+    ? async (node: string) => parts.wallClocks?.follow([node])
+    : undefined
+  const ofNodes = { labels, disks, followClock, helperOf: site.helper.bind(site) }
+  const members = await startNodes(system, options, engine, ofNodes, network.layout, stopped)
+  const wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
+  parts.wallClocks = wallClocks
+  const program = await startClientProgram(engine.docker, options.clientImage, labels, network.way)
+  await network.way.confirm(system.clientPort)
+  return { ...network, ...members, program, wallClocks, disks, lease, limits, stopped }
 }
 
 type Started = ClusterNetwork &
@@ -207,13 +235,14 @@ async function startNodes(
   system: ContainerSystem,
   options: ClusterOptions,
   { docker }: Engine,
-  { labels, disks, followClock }: Pick<NodeSetting, 'labels' | 'disks' | 'followClock'>,
+  ofNodes: Pick<NodeSetting, 'labels' | 'disks' | 'followClock' | 'helperOf'>,
   layout: ClusterLayout,
   stopped: AbortSignal,
 ): Promise<Omit<AdministeredNodes, 'layout'> & Pick<Started, 'launchers'>> {
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
-  const setting = { docker, prefix, labels, network: prefix, nodes: layout.nodes, limits, disks, followClock }
+  const { labels, disks } = ofNodes
+  const setting = { ...ofNodes, docker, prefix, network: prefix, nodes: layout.nodes, limits }
   const helper = linksTag()
   const launchers = await Launchers.startIfNeeded({ docker, prefix, image: helper, labels, stopped }, options)
   const settingOf = (node: NodeAddress): NodeSetting => ({
@@ -245,15 +274,6 @@ function serverImage({ image, roleImages }: ClusterOptions, { role = '' }: NodeA
   return roleImages?.[role] ?? image
 }
 
-function prefixOf({ run }: ClusterOptions): string {
-  return `ordeal-${run}`
-}
-
-async function removeWhole({ docker }: Engine, labels: Labels): Promise<void> {
-  const { failures } = await removeCluster(docker, labels)
-  if (failures.length > 0) throw new EnvironmentError('NOT_REMOVED', failures.join('; '))
-}
-
 /** Describes what remains if the cluster cannot be removed, and how to remove it. */
 function leftOf(options: ClusterOptions): string {
   return `containers, networks and volumes named ${prefixOf(options)}; remove them with: ordeal clean ${options.run}`
@@ -266,7 +286,7 @@ async function assembleCluster(
   { layout, nodes, way, proxy, wallClocks, disks, launchers, lease, limits, stopped, program }: Started,
   image: string,
   stop: () => Promise<void>,
-): Promise<AsyncCluster> {
+): Promise<AsyncCluster & { readonly ports: ClusterPorts }> {
   const names = nodes.map(({ name }) => name)
   const disk = disks && new DiskPort(names, disks)
   const processes = processPort(nodes, undefined, disks, (node) => disk?.hasTrap(node) === true)

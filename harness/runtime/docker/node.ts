@@ -47,6 +47,8 @@ export type NodeSetting = {
   readonly followClock?: ((node: string) => Promise<void>) | undefined
   /** If given, each server runs under the launcher, which can hold its threads at log lines. */
   readonly launchers?: Launchers | undefined
+  /** Returns a node's helper, and calls `start` unless an earlier cluster has left one. */
+  readonly helperOf: (node: string, start: () => Promise<Docker.Container>) => Promise<Docker.Container>
 }
 
 /** The helper's image keeps the program that delays a server's start here. The engine copies it into an empty volume at this path. */
@@ -63,10 +65,9 @@ export async function startNode(setting: NodeSetting, node: NodeAddress, spec: C
     const volumes = await createVolumes(setting, node, spec)
     const { docker, prefix, labels, disks, images } = setting
     await disks?.add({ docker, node: node.name, name: `${prefix}-${node.name}-disk`, labels, volumes }, images.server)
-    const helper = await startHelper(setting, node)
-    if (setting.isIsolated) await removeDefaultRoute(docker.getContainer(helper))
-    const server = await startServer(setting, node, spec, helper, volumes)
-    return { ...node, server: docker.getContainer(server), helper: docker.getContainer(helper) }
+    const helper = await setting.helperOf(node.name, () => startHelper(setting, node))
+    const server = await startServer(setting, node, spec, helper.id, volumes)
+    return { ...node, server: docker.getContainer(server), helper }
   } catch (cause) {
     throw new EnvironmentError(
       'NODE_NOT_STARTED',
@@ -113,11 +114,15 @@ async function removeDefaultRoute(helper: Docker.Container): Promise<void> {
   if (exitCode !== 0) throw new Error(`its default route could not be removed: ${stderr.trim()}`)
 }
 
-async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<string> {
+export function helperName(prefix: string, node: string): string {
+  return `${prefix}-${node}-net`
+}
+
+async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<Docker.Container> {
   const { docker, images, prefix, labels } = setting
   const gate = gateMounts(setting, node)
   for (const { Source } of gate) await docker.createVolume({ Name: Source, Labels: { ...labels } })
-  const container = await new NodeContainer(docker, images.helper, `${prefix}-${node.name}-net`, labels)
+  const container = await new NodeContainer(docker, images.helper, helperName(prefix, node.name), labels)
     .withFixedAddress(setting.network, node.address)
     .withHostname(node.name)
     .withExtraHosts(setting.nodes.map(({ name, address }) => ({ host: name, ipAddress: address })))
@@ -125,7 +130,9 @@ async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<str
     .withMounts(gate)
     .withoutLog()
     .start()
-  return container.getId()
+  const helper = docker.getContainer(container.getId())
+  if (setting.isIsolated) await removeDefaultRoute(helper)
+  return helper
 }
 
 function gateMounts({ prefix, followClock }: NodeSetting, { name }: NodeAddress): Docker.MountConfig {

@@ -8,3 +8,8 @@ export function requireRunName(run: string): void {
     hint: 'use letters, digits, dashes and dots, a letter or digit first',
   })
 }
+
+/** Returns the name of a run's network, with which the names of its containers and volumes begin. */
+export function prefixOf({ run }: { readonly run: string }): string {
+  return `ordeal-${run}`
+}

@@ -1,0 +1,41 @@
+/** Estimates how many clusters the engine can run side by side, from what one of them has cost by the time that it is ready. */
+import { availableParallelism } from 'node:os'
+import type Docker from 'dockerode'
+import { connectEngine } from './engine/engine.ts'
+import { RUN_LABEL } from './labels.ts'
+
+/** What a cluster costs in processor time: its servers until they are ready, and ordeal and the engine for one form. */
+const OWN_SECONDS = 3.5
+/** A form mostly waits for elections. On two cores this gives five clusters of a Go store, and one of Kafka or RabbitMQ. */
+const SECONDS_PER_CORE = 10
+/** A job's own process needs about this much memory. */
+const OWN_BYTES = 250e6
+const MEMORY_SHARE = 0.5
+/** With more, the longest form decides the time, and the engine becomes the bottleneck. */
+const CLUSTERS_MAX = 8
+
+export type Cost = { readonly cpuSeconds: number; readonly memoryBytes: number }
+export type Capacity = { readonly cores: number; readonly memoryBytes: number }
+
+export function clustersThatFit(cost: Cost, { cores, memoryBytes }: Capacity): number {
+  const byCores = (SECONDS_PER_CORE * cores) / (OWN_SECONDS + cost.cpuSeconds)
+  const byMemory = (MEMORY_SHARE * memoryBytes) / (OWN_BYTES + cost.memoryBytes)
+  return Math.max(1, Math.floor(Math.min(byCores, byMemory, CLUSTERS_MAX)))
+}
+
+/** Weighs the running cluster whose name begins with `prefix`. Resolves with 1 if the engine does not count what containers use. */
+export async function roomFor(prefix: string): Promise<number> {
+  const { docker } = await connectEngine()
+  const [info, listed] = await Promise.all([docker.info(), docker.listContainers({ filters: { label: [RUN_LABEL] } })])
+  const own = listed.filter(({ Labels }) => Labels[RUN_LABEL]?.startsWith(prefix))
+  const costs = await Promise.all(own.map(({ Id }) => costOf(docker.getContainer(Id))))
+  const total = (part: keyof Cost) => costs.reduce((sum, cost) => sum + cost[part], 0)
+  const cost = { cpuSeconds: total('cpuSeconds'), memoryBytes: total('memoryBytes') }
+  const capacity = { cores: Math.min(info.NCPU, availableParallelism()), memoryBytes: info.MemTotal }
+  return cost.cpuSeconds > 0 && capacity.cores > 0 ? clustersThatFit(cost, capacity) : 1
+}
+
+async function costOf(container: Docker.Container): Promise<Cost> {
+  const { cpu_stats, memory_stats } = await container.stats({ stream: false, 'one-shot': true })
+  return { cpuSeconds: (cpu_stats?.cpu_usage?.total_usage ?? 0) / 1e9, memoryBytes: memory_stats?.usage ?? 0 }
+}

@@ -1,0 +1,21 @@
+/** Measures how busy this machine's processors are. */
+import { cpus } from 'node:os'
+
+/** Returns a function that gives the share of the processors' time, from 0 to 1, that was in use since this call. */
+export function watchBusyShare(): () => number {
+  const before = ticks()
+  return () => {
+    const { busy, all } = ticks()
+    return all > before.all ? (busy - before.busy) / (all - before.all) : 0
+  }
+}
+
+function ticks(): { readonly busy: number; readonly all: number } {
+  let [busy, all] = [0, 0]
+  for (const { times } of cpus()) {
+    const used = times.user + times.nice + times.sys + times.irq
+    busy += used
+    all += used + times.idle
+  }
+  return { busy, all }
+}
