@@ -66,10 +66,11 @@ export async function optionsOf(nodes: number, run: string = nextRun()): Promise
  * Starts a cluster whose nodes log every datagram. The returned functions send datagrams and read logs independently of
  * the fault injection under test.
  */
-export async function startListeners(nodes: number, system = LISTENER) {
+export async function startListeners(nodes: number, system = LISTENER, spares = undefined) {
   const { docker } = await connectEngine()
-  const options = await optionsOf(nodes)
-  const cluster = await startCluster(system, options)
+  const given = await optionsOf(nodes)
+  const cluster = await startCluster(system, given, spares)
+  const options = { ...given, run: cluster.probe.run }
   const containerOf = (node: string) => docker.getContainer(`ordeal-${options.run}-${node}`)
   return {
     cluster,

@@ -34,7 +34,8 @@ it('with stopOnViolation, no form begins while the other attempts of a violated 
 
 it('a form that runs alone waits for the other jobs, and they wait for it', async () => {
   const forms = prepareAttempts([], { system: 'etcd', by: 'outside' }, 1)
-  const alone = forms.find(({ spec }) => spec.form === 'figure-8-backlog')
+  const { scenario } = forms[2]
+  const alone = { ...forms[2], scenario: { ...scenario, forms: [{ name: forms[2].spec.form, runsAlone: true }] } }
   const record = { verdict: 'valid', outcome: 'held', timings: {}, facts: [], results: [] }
   const [running, together] = [[], []]
   const attemptInJob = async ({ spec }) => {
@@ -44,7 +45,7 @@ it('a form that runs alone waits for the other jobs, and they wait for it', asyn
     running.shift()
     return [{ record, folder: '.' }]
   }
-  await Array.fromAsync(runForms([forms[0], alone, forms[1]], { repeat: 2, jobs: 3, attemptInJob }, {}))
+  await Array.fromAsync(runForms([forms[3], alone, forms[4]], { repeat: 2, jobs: 3, attemptInJob }, {}))
   expect(together.map(({ length }) => length)).toEqual([1, 2, 1, 1, 1, 2])
 })
 

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
 import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
 import { OLD } from '../../../../harness/directed/outside/markers.ts'
@@ -14,6 +14,8 @@ import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.t
 import { formOf } from '../../../../reports/form-attempts.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
 import { attempt, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
+
+vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: async () => {} }))
 
 const FORM = `${SURVIVES}:holders-crash`
 const PAIR = ['n1', 'n3']

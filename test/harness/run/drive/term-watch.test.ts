@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { termChecker } from '../../../../checkers/terms/terms.ts'
 import { defineSystem } from '../../../../harness/plugins/define-system.ts'
 import { termWatchOf } from '../../../../harness/run/drive/term-watch.ts'
@@ -91,4 +91,23 @@ it('asks only a client that declares its status, and is pinned to its node', asy
   expect(defined({ client }).reportsStatus).toBe(true)
   expect(() => defined({ client, followsLeader: true })).toThrow('each node must answer for itself')
   await expect(attachedBy({ system: 'etcd', reportsStatus: true })).rejects.toThrow('needs --client')
+})
+
+it('asks less often once nothing has changed for two seconds, and more often again after a fault', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => vi.useRealTimers())
+  const invoke = vi.fn(async () => LEADS())
+  const cluster = { nodes: ['n1'], ports: { perform: async () => {} }, open: () => ({ invoke, close: async () => {} }) }
+  const watch = termWatchOf(cluster, defined({ reportsStatus: true }), {}, () => Date.now() * 1e6, 'slower while calm')
+  const askedIn = async (ms) => {
+    invoke.mockClear()
+    await vi.advanceTimersByTimeAsync(ms)
+    return invoke.mock.calls.length
+  }
+  await watch.begin()
+  const [atFirst, whileCalm] = [await askedIn(2_000), await askedIn(2_000)]
+  await watch.cluster.ports.perform({ port: 'links', do: 'drop' })
+  const afterFault = await askedIn(2_000)
+  watch.stop()
+  expect([atFirst > 35, whileCalm < 10, afterFault > 35]).toEqual([true, true, true])
 })

@@ -1,0 +1,117 @@
+import { setTimeout as later } from 'node:timers/promises'
+import { beforeEach, expect, it, vi } from 'vitest'
+import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
+import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
+import { getImages } from '../../../../harness/execute/prepare-cluster.ts'
+import { clustersThatFit, roomFor } from '../../../../harness/runtime/docker/room.ts'
+
+const machine = vi.hoisted(() => ({ busyShare: 0 }))
+vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: vi.fn(async () => ({ image: 'id' })) }))
+vi.mock('../../../../harness/runtime/host/busy-share.ts', () => ({ watchBusyShare: () => () => machine.busyShare }))
+vi.mock('../../../../harness/runtime/docker/room.ts', async (real) => ({ ...(await real()), roomFor: vi.fn() }))
+
+beforeEach(() => {
+  vi.clearAllMocks()
+  machine.busyShare = 0
+})
+
+const FORMS = prepareAttempts([], { system: 'etcd', by: 'outside' }, 1)
+const HELD = { verdict: 'valid', outcome: 'held' }
+const MISSED = { verdict: 'unknown', outcome: 'not reached' }
+const named = (...names) => names.map((name) => FORMS.find(({ spec }) => spec.form === name))
+
+/** Runs the forms with a job that ends as `resultOf` says. Each attempt is listed with the most attempts that ran at once during it. */
+async function ran(forms, options, resultOf = () => HELD) {
+  const [attempts, running] = [[], new Set()]
+  const attemptInJob = async (attempt, _, __, { onStarted }) => {
+    const seen = { ...attempt, atOnce: 0 }
+    attempts.push(seen)
+    running.add(seen)
+    for (const each of running) each.atOnce = Math.max(each.atOnce, running.size)
+    onStarted('prefix')
+    await vi.dynamicImportSettled()
+    await later(1)
+    running.delete(seen)
+    const record = { plan: attempt.spec, timings: {}, facts: [], results: [], story: { moments: [], numbers: {} } }
+    return [{ record: { ...record, ...resultOf(seen) }, folder: '.' }]
+  }
+  const ended = await Array.fromAsync(runForms(forms, { repeat: 1, attemptInJob, ...options }, {}))
+  return { attempts, ended }
+}
+
+it('begins with the forms that catch most, and runs every form once', async () => {
+  const { attempts } = await ran(FORMS, { jobs: 1 })
+  const first = attempts.slice(0, 4).map(({ spec }) => spec.form)
+  expect(first).toEqual(['first-read', 'holders-crash', 'leader-alone', 'longer-older-log'])
+  expect(attempts).toHaveLength(FORMS.length)
+})
+
+it('gets the images once, and hands them to every attempt', async () => {
+  const { attempts } = await ran(FORMS.slice(0, 3), { jobs: 2 })
+  expect([getImages.mock.calls.length, attempts.map(({ images }) => images.image)]).toEqual([1, ['id', 'id', 'id']])
+})
+
+it.each([
+  ['takes as many jobs as there is room for', 3, {}, 3],
+  ['takes one job for a heavy store', 1, {}, 1],
+  ['obeys an explicit number of jobs', 5, { jobs: 2 }, 2],
+])('%s', async (_, room, options, most) => {
+  roomFor.mockResolvedValue(room)
+  const { attempts } = await ran(FORMS.slice(0, 6), options)
+  expect(Math.max(...attempts.map(({ atOnce }) => atOnce))).toBe(most)
+})
+
+it('takes one job if the user’s own command prepares each cluster', async () => {
+  roomFor.mockResolvedValue(5)
+  const attached = { compose: 'compose.yaml', before: './seed.sh' }
+  const forms = FORMS.slice(0, 3).map((form) => ({ ...form, spec: { ...form.spec, attached } }))
+  expect((await ran(forms, {})).attempts.map(({ atOnce }) => atOnce)).toEqual([1, 1, 1])
+})
+
+it.each([
+  ['a store in Go on two cores', 0.4, 60e6, 2, 16e9, 5],
+  ['Kafka on two cores', 25, 1.2e9, 2, 16e9, 1],
+  ['Kafka on many cores with little memory', 15, 1.2e9, 16, 8e9, 2],
+  ['a store in Go on many cores', 0.4, 60e6, 64, 256e9, 8],
+])('finds the room for %s', (_, cpuSeconds, bytes, cores, memoryBytes, clusters) => {
+  expect(clustersThatFit({ cpuSeconds, memoryBytes: bytes }, { cores, memoryBytes })).toBe(clusters)
+})
+
+it('tries a form again alone and last if it missed beside others, and keeps both tries', async () => {
+  const missesIfShared = ({ spec, atOnce }) => (spec.form === 'first-read' && atOnce > 1 ? MISSED : HELD)
+  const { attempts, ended } = await ran(FORMS.slice(0, 4), { jobs: 2 }, missesIfShared)
+  expect(attempts.at(-1)).toMatchObject({ spec: { form: 'first-read' }, atOnce: 1, triesBefore: 1 })
+  expect(ended.at(-1).json[0].map(({ verdict }) => verdict)).toEqual(['unknown', 'valid'])
+  expect(ended).toHaveLength(4)
+})
+
+it.each([
+  ['a form that expects nothing of another try', { triesMax: 1 }, 0.5, 2],
+  ['such a form after a busy time', { triesMax: 1 }, 0.95, 4],
+  ['a stall for which the machine may be to blame', { triesMax: 1, stall: { status: 'doubted' } }, 0.5, 4],
+  ['a stall that an earlier form has waited out', { triesMax: 1, stall: { status: 'repeated' } }, 0.95, 2],
+  ['a server that exited', { results: [{ checker: 'servers', anomalies: [] }] }, 0.95, 2],
+])('after %s beside another one, the two forms have this many attempts', async (_, result, busyShare, count) => {
+  machine.busyShare = busyShare
+  const { attempts } = await ran(FORMS.slice(0, 2), { jobs: 2 }, () => ({ ...MISSED, ...result }))
+  expect(attempts).toHaveLength(count)
+})
+
+it('reports a missed form as it is if a violation stops the command before its turn alone', async () => {
+  const resultOf = ({ spec }) => (spec.form === 'first-read' ? MISSED : { verdict: 'invalid', outcome: 'violated' })
+  const { attempts, ended } = await ran(FORMS.slice(0, 2), { jobs: 2, stopOnViolation: true }, resultOf)
+  expect([attempts.length, ended.length]).toEqual([2, 2])
+})
+
+it.each([
+  [0.5, 225],
+  [0.95, undefined],
+])(
+  'with the processors busy for %s of the time, a later form gets the election timeout %s',
+  async (share, timeoutMs) => {
+    machine.busyShare = share
+    const measured = { ...HELD, story: { moments: [], numbers: { 'election-ms': 225 } } }
+    const { attempts } = await ran(named('late-replies', 'late-vote'), { jobs: 1 }, () => measured)
+    expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, timeoutMs])
+  },
+)
