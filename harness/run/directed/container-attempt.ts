@@ -9,7 +9,7 @@ import type { ServerWatch } from '../servers/server-watch.ts'
 import { Stopwatch } from '../stopwatch.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
-import type { Attempted } from './attempt-clients.ts'
+import { type Attempted, isFromOutside } from './attempt-clients.ts'
 import { type AttemptFacts, writeAttempt } from './attempt-files.ts'
 import { runAttemptOnRuntime, usersScriptFacts, watchServers } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
@@ -51,7 +51,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   const nowNs = () => Number(monotonicNs() - startNs)
   const copyLogs = logCopier(cluster, store, parts.raftLog)
   const stopwatch = new Stopwatch(['script', 'evidence'], () => nowNs() / 1e6)
-  const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs, 'slower while calm')
+  const termWatch = termWatchOf(cluster, parts.system, parts.spec, nowNs, isFromOutside(parts) ? 'frugal' : 'steady')
   await termWatch?.begin(0)
   const faults = observeFaults(termWatch?.cluster ?? cluster, { store, system: parts.system, monotonicNs: nowNs })
   const runtime = new ContainerRuntime(faults.cluster, nowNs, signal, Number(startNs), copyLogs)

@@ -13,23 +13,24 @@ import { Clients } from './clients.ts'
 const PAUSE_MS = 50
 /** A node whose thread was held may act on outdated beliefs for only a few milliseconds, so it is asked without a pause for this long. */
 const CLOSE_NS = 500e6
-/** A watch that saves processor time asks only this often, once no fault has begun and no answer has changed for `afterNs`. */
+/** A frugal watch asks only this often, once no fault has begun and no answer has changed for `afterNs`. */
 const CALM = { afterNs: 2e9, everyNs: 300e6 }
 const NO_SPAN = -1
 const QUOTED = { roles: 6, characters: 40 }
 const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
 const LOSES_SYNCED_DATA = ['data wipe', 'data restore', 'disk lie', 'disk flip', 'disk truncate']
 
-type Pace = 'steady' | 'slower while calm'
+/** Many forms from outside share a machine, so a `frugal` watch asks less often while nothing changes, and spares the count of packets. */
+type Manner = 'steady' | 'frugal'
 
 export function termWatchOf(
   cluster: AsyncCluster,
   system: { readonly reportsStatus?: true; readonly roles?: Roles } | undefined,
   { roles = system?.roles }: { readonly roles?: Roles | undefined },
   clockNs: () => number,
-  pace: Pace = 'steady',
+  manner: Manner = 'steady',
 ): TermWatch | undefined {
-  return system?.reportsStatus && new TermWatch(cluster, nodesWithClients(cluster.nodes, roles), clockNs, pace)
+  return system?.reportsStatus && new TermWatch(cluster, nodesWithClients(cluster.nodes, roles), clockNs, manner)
 }
 
 class TermWatch implements RunObserver {
@@ -46,17 +47,19 @@ class TermWatch implements RunObserver {
    */
   readonly #held = new Map<string, { status?: string; untilNs: number }>()
   readonly #clockNs: () => number
-  readonly #pace: Pace
+  readonly #manner: Manner
   #zeroNs = 0
   #changedNs = 0
   #polling: Promise<unknown> | undefined
 
-  constructor(cluster: AsyncCluster, members: readonly string[], clockNs: () => number, pace: Pace) {
+  constructor(cluster: AsyncCluster, members: readonly string[], clockNs: () => number, manner: Manner) {
     const ports = { ...cluster.ports, perform: (step: PortStep) => this.#perform(cluster, step) }
-    this.cluster = { ...cluster, ports, terms: () => this.terms.spans }
+    const leader = async () => (await this.#claimant()) ?? cluster.leader?.()
+    const usesClaims = manner === 'frugal' && cluster.isLeaderInferred === true
+    this.cluster = { ...cluster, ports, terms: () => this.terms.spans, ...(usesClaims && { leader }) }
     this.#members = members
     this.#clockNs = clockNs
-    this.#pace = pace
+    this.#manner = manner
   }
 
   async begin(zeroNs: number = this.#clockNs()): Promise<void> {
@@ -102,9 +105,18 @@ class TermWatch implements RunObserver {
     return this.#nowNs() < untilNs && untilNs < Infinity
   }
 
+  /** Returns the node that now claims to lead the highest term. That is only a guess too, since a store's status may be wrong. */
+  async #claimant(): Promise<string | undefined> {
+    const askedNs = this.#nowNs()
+    this.#changedNs = askedNs
+    await sleep(2 * PAUSE_MS)
+    const claims = this.terms.spans.filter(({ role, toNs }) => role === 'leader' && toNs >= askedNs)
+    return claims.toSorted((a, b) => a.term - b.term).at(-1)?.node
+  }
+
   #isDue(askedNs: number): boolean {
     const nowNs = this.#nowNs()
-    return this.#pace === 'steady' || nowNs < this.#changedNs + CALM.afterNs || nowNs >= askedNs + CALM.everyNs
+    return this.#manner === 'steady' || nowNs < this.#changedNs + CALM.afterNs || nowNs >= askedNs + CALM.everyNs
   }
 
   /** Returns true if this answer may show a state that a held thread has changed only in part. */

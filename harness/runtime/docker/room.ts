@@ -4,10 +4,10 @@ import type Docker from 'dockerode'
 import { connectEngine } from './engine/engine.ts'
 import { RUN_LABEL } from './labels.ts'
 
-/** What a cluster costs in processor time: its servers until they are ready, and ordeal and the engine for one form. */
-const OWN_SECONDS = 3.5
-/** A form mostly waits for elections. On two cores this gives five clusters of a Go store, and one of Kafka or RabbitMQ. */
-const SECONDS_PER_CORE = 10
+/** A form mostly waits for elections. On two cores, this gives five clusters of a store in Go, and one of Kafka or RabbitMQ. */
+const SECONDS_PER_CORE = 5
+/** If a cluster starts with less processor time than this, ordeal and the engine cost more than its servers. */
+const SECONDS_MIN = 2
 /** A job's own process needs about this much memory. */
 const OWN_BYTES = 250e6
 const MEMORY_SHARE = 0.5
@@ -18,7 +18,7 @@ export type Cost = { readonly cpuSeconds: number; readonly memoryBytes: number }
 export type Capacity = { readonly cores: number; readonly memoryBytes: number }
 
 export function clustersThatFit(cost: Cost, { cores, memoryBytes }: Capacity): number {
-  const byCores = (SECONDS_PER_CORE * cores) / (OWN_SECONDS + cost.cpuSeconds)
+  const byCores = (SECONDS_PER_CORE * cores) / Math.max(SECONDS_MIN, cost.cpuSeconds)
   const byMemory = (MEMORY_SHARE * memoryBytes) / (OWN_BYTES + cost.memoryBytes)
   return Math.max(1, Math.floor(Math.min(byCores, byMemory, CLUSTERS_MAX)))
 }

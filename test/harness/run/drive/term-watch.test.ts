@@ -98,7 +98,7 @@ it('asks less often once nothing has changed for two seconds, and more often aga
   onTestFinished(() => vi.useRealTimers())
   const invoke = vi.fn(async () => LEADS())
   const cluster = { nodes: ['n1'], ports: { perform: async () => {} }, open: () => ({ invoke, close: async () => {} }) }
-  const watch = termWatchOf(cluster, defined({ reportsStatus: true }), {}, () => Date.now() * 1e6, 'slower while calm')
+  const watch = termWatchOf(cluster, defined({ reportsStatus: true }), {}, () => Date.now() * 1e6, 'frugal')
   const askedIn = async (ms) => {
     invoke.mockClear()
     await vi.advanceTimersByTimeAsync(ms)
@@ -110,4 +110,20 @@ it('asks less often once nothing has changed for two seconds, and more often aga
   const afterFault = await askedIn(2_000)
   watch.stop()
   expect([atFirst > 35, whileCalm < 10, afterFault > 35]).toEqual([true, true, true])
+})
+
+it.each([
+  ['the node that claims the highest term', { n1: says(2, 'leader'), n2: says(3, 'leader') }, 'n2'],
+  ['the guess from the traffic if no node claims to lead', { n1: says(2, 'primary'), n2: says(2, 'backup') }, 'n9'],
+])('takes for the leader in a form %s', async (_, answers, leader) => {
+  vi.useFakeTimers()
+  onTestFinished(() => vi.useRealTimers())
+  const open = (node) => ({ invoke: async () => answers[node](), close: async () => {} })
+  const cluster = { nodes: ['n1', 'n2'], ports: {}, open, isLeaderInferred: true, leader: async () => 'n9' }
+  const watch = termWatchOf(cluster, defined({ reportsStatus: true }), {}, () => Date.now() * 1e6, 'frugal')
+  await watch.begin()
+  await vi.advanceTimersByTimeAsync(5_000)
+  const [found] = await Promise.all([watch.cluster.leader(), vi.advanceTimersByTimeAsync(200)])
+  watch.stop()
+  expect(found).toBe(leader)
 })
