@@ -63,6 +63,8 @@ export interface AsyncCluster {
   followQueue?(queue: string): void
   /** This is set if the system cannot be asked for its leader, so that `leader` returns ordeal's own guess. */
   readonly isLeaderInferred?: true
+  /** The longest time for which TCP may keep a healed link silent. It is set only if ordeal has capped the kernel's back-off. */
+  readonly backOffMaxMs?: number
   /** Searches the files of the given nodes (all by default), even of stopped ones. Rejects if files cannot be read. */
   findValues?(values: readonly FoundValue['value'][], only?: readonly string[]): Promise<readonly FoundValue[]>
   /**

@@ -34,6 +34,9 @@ export type NodeAddress = Readonly<Partial<NodeRole>> & {
   readonly services?: { readonly [service: string]: string }
 }
 
+/** Tests whether a node serves, with a client that it opens. It rejects if the node does not. */
+export type ClientProbe = (open: () => AsyncClient, deadlineMs: number) => Promise<void>
+
 /** The layout of a cluster, which is chosen before anything is started. */
 export type ClusterLayout<Node = NodeAddress> = {
   /** An id that is unique to the run, and safe to use in container names and cluster tokens. */
@@ -217,9 +220,9 @@ export type ContainerSystem = SystemFacts & {
   /**
    * Resolves when the node answers a real client call that needs the cluster. Otherwise it may reject or hang, and is
    * called again. For a node without clients it resolves when the node is ready, which may be as soon as its container
-   * runs.
+   * runs. `probe` replaces the read that a system of `defineSystem` sends by default. Other systems ignore it.
    */
-  ready(node: NodeAddress, deadlineMs: number): Promise<void>
+  ready(node: NodeAddress, deadlineMs: number, probe?: ClientProbe): Promise<void>
   /**
    * Prepares a new cluster whose servers have been started, before any node is asked whether it is ready. It is called
    * again until it resolves. A cluster that the user started does not get it.

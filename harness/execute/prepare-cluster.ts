@@ -23,7 +23,7 @@ import type { RunProgress } from './waits.ts'
 export { getImages }
 
 /** What the caller means to do with the cluster. */
-export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs'> & {
+export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs' | 'isFromOutside'> & {
   /** The functions that clients will call. */
   readonly functions?: readonly string[]
   /** The queues that must exist before the first fault. */
@@ -54,7 +54,7 @@ export type PreparedCluster<Spec> = {
 export async function prepareCluster<Spec extends ClusterSpec>(
   system: System,
   given: Spec,
-  { functions = [], queues = [], families = [], ports: otherPorts = [], wantsBriefLogs = false }: ClusterNeeds,
+  { functions = [], queues = [], families = [], ports: otherPorts = [], ...manner }: ClusterNeeds,
   observer: Partial<RunProgress>,
 ): Promise<PreparedCluster<Spec>> {
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
@@ -77,7 +77,7 @@ export async function prepareCluster<Spec extends ClusterSpec>(
   async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
     invariant(system.runtime === 'containers', 'only a real system has servers to start')
     const options = { directory, signal, onProgress: onStep, onMessage, images, client: clientFileOf(system, spec) }
-    let cluster = await startServers(system, { ...spec, wantsBriefLogs }, options, ports)
+    let cluster = await startServers(system, { ...spec, ...manner }, options, ports)
     try {
       await tryLeader(cluster, onMessage, { signal })
       if (infersLeader(system, spec))

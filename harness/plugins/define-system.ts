@@ -2,28 +2,20 @@
 
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import type { ClientRequest } from '../contracts/client.ts'
-import { closeClient } from '../contracts/close-client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
 import { HarnessError, messageOf, PluginError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { noteSecrets } from '../core/hide-secrets.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
-import { ReadRefused } from '../core/read-refused.ts'
 import { type ServerAddress, serverAt } from '../core/server-address.ts'
+import { answersRead } from '../runtime/client-probes.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { leaderQuestions } from './leader-function.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 import type { LocalSystemDefinition, SystemDefinition } from './system-definition.ts'
 
-/** The read that tests whether a node is ready. Its key is never written, so it disturbs no workload. */
-const READ: ClientRequest = { f: 'read', key: 'ordeal-ready', value: null }
 const MOST_NODES = 9
-/**
- * A shell exits with 126 or 127 if a command cannot be executed or does not exist (POSIX, "Exit Status for Commands").
- */
-const NO_COMMAND = /exit code 12[67]\b/
 
 const func = v.function()
 const name = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first'))
@@ -241,13 +233,13 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
       throw new PluginError('NO_RECIPE', `${name} has one image, and no versions`)
     },
     ...setupOf(definition, serverOf),
-    ready: async (node, deadlineMs) => {
+    ready: async (node, deadlineMs, probe = answersRead) => {
       const { clients = true, ready = clients ? definition.ready : undefined } = roles[node.role ?? ''] ?? {}
       const server = serverOf(node)
       if (ready !== undefined) return ready(server, deadlineMs)
       if (!clients) return
       await takesConnections(server, deadlineMs)
-      if (canRead) await answersRead(() => open(node, {}), deadlineMs)
+      if (canRead) await probe(() => open(node, {}), deadlineMs)
     },
     ...leaderQuestions(definition, serverOf),
     open,
@@ -341,20 +333,4 @@ function isolationOf({
 
 function inHome(home: string, image: ImageSource): ImageSource {
   return typeof image === 'string' ? image : { dockerfile: resolve(home, image.dockerfile) }
-}
-
-async function answersRead(open: () => ReturnType<ContainerSystem['open']>, deadlineMs: number): Promise<void> {
-  const client = open()
-  try {
-    const { type, error } = await client.invoke(READ, deadlineMs)
-    const why = error?.message || (error?.code ?? '')
-    if (NO_COMMAND.test(why))
-      throw new PluginError('CLIENT_NOT_STARTED', `the client's command cannot be started: ${why}`, {
-        hint: 'Check its spelling and PATH.',
-      })
-    if (type !== 'ok') throw new ReadRefused(type, why)
-  } finally {
-    // A client that does not close must not make a node that has answered look slow.
-    await closeClient(client, deadlineMs / 4)
-  }
 }

@@ -8,6 +8,7 @@ import { within } from '../contracts/within.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
+import { mostTelling } from './leader/refusing-followers.ts'
 import { Patience } from './patience.ts'
 
 export type ReadinessQuestions = {
@@ -94,7 +95,10 @@ export async function awaitReady(
     // The deadline is that of `patience`, since it moves with the nodes' progress.
     await until({ withinMs: Infinity, everyMs: options.intervalMs ?? INTERVAL_MS, signal }, async () => {
       const leftMs = await patience.leftMs()
-      if (leftMs <= 0) throw await notReady(node, answer, questions, Math.round(patience.allowedMs))
+      if (leftMs <= 0) {
+        const telling = nodes.find(({ name }) => name === mostTelling(answers)) ?? node
+        throw await notReady(telling, answers.get(telling.name) ?? answer, questions, Math.round(patience.allowedMs))
+      }
       const grownMs = Math.max(QUESTION_MS.first, patience.waitedMs / 10)
       const questionMs = Math.ceil(Math.min(grownMs, QUESTION_MS.longest, leftMs))
       try {

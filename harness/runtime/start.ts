@@ -15,7 +15,9 @@ import { noteSecrets } from '../core/hide-secrets.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { AttachedCluster, Scenario } from '../core/scenario.ts'
+import { untilFirstWrite } from './client-probes.ts'
 import type { AttachOptions } from './docker/attached/attach-cluster.ts'
+import { CAPPED_BACK_OFF_MS, tryBackOffCap } from './docker/back-off.ts'
 import type { ClusterOptions } from './docker/cluster.ts'
 import type { ClusterImages, ImageChoices } from './docker/images/cluster-images.ts'
 import type { ImageObserver } from './docker/images/image-progress.ts'
@@ -42,7 +44,10 @@ type RuntimeOptions = {
 export type ClusterSpec = ImageChoices &
   Pick<Scenario, 'nodes' | 'roles' | 'settings' | 'configuration' | 'limits' | 'attached'> &
   Partial<Pick<Scenario, 'seed'>> &
-  Pick<ClusterOptions, 'wantsBriefLogs'>
+  Pick<ClusterOptions, 'wantsBriefLogs'> & {
+    /** A cluster for a form from outside is ready at its first write, and TCP's back-off is capped in its nodes if possible. */
+    readonly isFromOutside?: boolean
+  }
 
 /**
  * Removes what crashed runs left in the engine. Call it before a run writes anything, because those leftovers may be
@@ -135,15 +140,31 @@ export function runPrefix(directory: string): string {
 export async function startServers(
   given: ContainerSystem,
   spec: ClusterSpec,
-  { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } }: RuntimeOptions,
+  options: RuntimeOptions,
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
   noteSecrets(process.env)
-  const { nodes, roles, settings, version, limits, attached, seed = 0, wantsBriefLogs } = spec
-  const called = nodesWithClients(nodeNames(nodes), roles ?? given.roles)
-  const ready = acceptingFollowers(given.ready.bind(given), called.length, onMessage)
+  const called = nodesWithClients(nodeNames(spec.nodes), spec.roles ?? given.roles)
+  const usual = acceptingFollowers(given.ready.bind(given), called.length, options.onMessage ?? options.onProgress)
+  let atStart = spec.isFromOutside ? untilFirstWrite() : undefined
+  const ready: typeof usual = (node, ms) => (atStart ? given.ready(node, ms, atStart) : usual(node, ms))
   // Override `ready` only on the plain objects from `defineSystem`. Spreading a plugin's class instance would lose its methods.
   const system = given.ownImage !== undefined || isLocal(given) ? { ...given, ready } : given
+  // A kernel takes these settings only when a container is created, so a cluster that is already running keeps its own.
+  const isCreated = !isLocal(given) && (spec.attached === undefined || spec.attached.compose !== undefined)
+  const { sysctls } = spec.isFromOutside && isCreated ? await tryBackOffCap() : {}
+  const cluster = await startOrAttach(system, { ...spec, sysctls }, options, ports)
+  atStart = undefined
+  return sysctls === undefined ? cluster : { ...cluster, backOffMaxMs: CAPPED_BACK_OFF_MS }
+}
+
+async function startOrAttach(
+  system: ContainerSystem,
+  spec: ClusterSpec & Pick<ClusterOptions, 'sysctls'>,
+  { directory, signal, onProgress, onMessage = onProgress, images, client = { path: '', values: {} } }: RuntimeOptions,
+  ports: readonly PortName[],
+): Promise<AsyncCluster> {
+  const { nodes, roles, settings, version, limits, attached, seed = 0, wantsBriefLogs, sysctls } = spec
   // The name gets a random suffix, because CI jobs in separate containers may share one engine and have the same process id.
   const run = `${runPrefix(directory)}${randomBytes(2).toString('hex')}`
   const common = { run, settings, logs: join(directory, 'nodes'), signal, onProgress }
@@ -159,7 +180,7 @@ export async function startServers(
     // Servers that the `--before` command starts keep writing to its log, so its secrets are hidden only when the cluster stops.
     const log = join(directory, BEFORE_LOG)
     try {
-      const cluster = await attach(system, attached, common, ofContainers, { log, seed })
+      const cluster = await attach(system, attached, common, ofContainers, { log, seed, sysctls })
       return { ...cluster, stop: () => cluster.stop().finally(() => sealLog(log)) }
     } catch (error) {
       await sealLog(log)
@@ -171,7 +192,7 @@ export async function startServers(
   const docker = await import('./docker/cluster.ts')
   try {
     const sizes = { nodes, ...(limits && { limits }), ...(wantsBriefLogs && { wantsBriefLogs }) }
-    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports, onWarning: onMessage })
+    return await docker.startCluster(system, { ...common, ...sizes, ...chosen, ports, sysctls, onWarning: onMessage })
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
     const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`
@@ -184,7 +205,7 @@ async function attach(
   { compose: file, variables, containers, services, servers = [], kill, start, before: command }: AttachedCluster,
   common: Required<Pick<AttachOptions, 'run' | 'settings' | 'logs' | 'signal' | 'onProgress'>>,
   ofContainers: Pick<AttachOptions, 'ports' | 'port' | 'discover' | 'roles'> & { onWarning(line: string): void },
-  { log, seed }: { readonly log: string; readonly seed: number },
+  { log, ...ofProject }: { readonly log: string; readonly seed: number } & Pick<ClusterOptions, 'sysctls'>,
 ): Promise<AsyncCluster> {
   const before = async (): Promise<void> => {
     if (command === undefined) return
@@ -194,7 +215,7 @@ async function attach(
   const options = { ...common, ...ofContainers, containers: containers ?? [], ...(services && { services }) }
   if (file !== undefined) {
     const { startProject } = await import('./docker/compose/compose-project.ts')
-    return await startProject(system, { ...options, file, seed, ...(variables && { variables }), before })
+    return await startProject(system, { ...options, ...ofProject, file, ...(variables && { variables }), before })
   }
   await before()
   if (containers !== undefined)

@@ -13,7 +13,7 @@ import { CLIENT_LOGS } from '../../core/results/client-record.ts'
 import { isRetried, whyNotReached } from '../../core/results/script-record.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
-import { isFromOutside } from '../../run/directed/attempt-clients.ts'
+import { hasClosingReads, isFromOutside } from '../../run/directed/attempt-clients.ts'
 import { writeSpec } from '../../run/directed/attempt-files.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { runContainerAttempt } from '../../run/directed/container-attempt.ts'
@@ -72,7 +72,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // Scripts use the common faults without declaring them, so request those here: a compose project prepares only requested faults.
   const ports = given.attached === undefined ? [] : CONTAINER_PORTS
   const needs = { functions: functionsOf(system, scenario), families: familiesOf(scenario, given.form), ports }
-  const servers = await prepareCluster(system, given, needs, observer)
+  const servers = await prepareCluster(system, given, { ...needs, isFromOutside: hasClosingReads(prepared) }, observer)
   const spec = servers.spec
   refuseLacking(scenario, system, spec, servers.refusals)
   // A black-box scenario delays packets if this host supports that, and otherwise runs without delays.

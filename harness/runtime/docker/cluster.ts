@@ -14,6 +14,7 @@ import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
 import { undoLater } from '../host/cleanup.ts'
 import { askOnce, awaitReady, withSetup } from '../readiness.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
+import type { Sysctls } from './back-off.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
 import { type ClusterNetwork, isIsolated, makeNetwork } from './cluster-network.ts'
 import { clusterPorts } from './cluster-ports.ts'
@@ -70,6 +71,8 @@ export type ClusterOptions = {
    * They run under the launcher only if `lines` is listed.
    */
   readonly ports?: readonly PortName[]
+  /** The kernel settings of each node's network namespace. */
+  readonly sysctls?: Sysctls | undefined
   readonly onProgress?: (text: string) => void
   readonly onWarning?: (line: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
@@ -92,6 +95,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   limits: 1,
   wantsBriefLogs: 1,
   ports: 1,
+  sysctls: 1,
   onProgress: 1,
   onWarning: 1,
   signal: 1,
@@ -219,6 +223,7 @@ async function startNodes(
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
     launchers,
+    sysctls: options.sysctls,
     isIsolated: isIsolated(system, layout.settings),
     images: { server: serverImage(options, node), helper },
   })

@@ -13,6 +13,7 @@ import { DockerContainerClient } from 'testcontainers/build/container-runtime/cl
 import type { ContainerRights } from '../../contracts/container-system.ts'
 import { messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
+import type { Sysctls } from './back-off.ts'
 import { quickRemoval, traitsOf } from './engine/engine.ts'
 import type { Labels } from './labels.ts'
 import { logConfig } from './logs/container-logs.ts'
@@ -115,6 +116,11 @@ export class NodeContainer extends GenericContainer {
   /** Disables logging, for a container that prints nothing. */
   withoutLog(): this {
     this.hostConfig.LogConfig = { Type: 'none', Config: {} }
+    return this
+  }
+
+  withSysctls(sysctls: Sysctls | undefined): this {
+    if (sysctls !== undefined) this.hostConfig.Sysctls = sysctls
     return this
   }
 

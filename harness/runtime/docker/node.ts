@@ -12,6 +12,7 @@ import type Docker from 'dockerode'
 import type { ContainerSpec, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
+import type { Sysctls } from './back-off.ts'
 import { cpuLimitOf } from './cpu-limit.ts'
 import type { ClusterDisks } from './disk/cluster-disks.ts'
 import type { DataVolume } from './disk/node-disk.ts'
@@ -37,6 +38,7 @@ export type NodeSetting = {
   readonly network: string
   /** If set, the nodes have a route only to their own network. */
   readonly isIsolated?: boolean
+  readonly sysctls?: Sysctls | undefined
   readonly nodes: readonly NodeAddress[]
   /** The resource limits of each server. */
   readonly limits: LimitsInForce
@@ -122,6 +124,7 @@ async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<str
     .withHostname(node.name)
     .withExtraHosts(setting.nodes.map(({ name, address }) => ({ host: name, ipAddress: address })))
     .withRights(CONTAINER_KINDS.helper)
+    .withSysctls(setting.sysctls)
     .withMounts(gate)
     .withoutLog()
     .start()

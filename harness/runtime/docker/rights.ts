@@ -174,7 +174,7 @@ export const CONTAINER_KINDS = {
   },
   trial: {
     name: 'trial of links',
-    does: 'finds out before a run whether the kernel can make links slow and lossy; lives for a second',
+    does: 'finds out before a run whether the kernel can make links slow and lossy, or cap TCP’s back-off; lives for a second',
     capabilities: LINKS,
     writableFolders: [],
     shares: 'none; it has no network',

@@ -13,9 +13,9 @@ export type OneOffCommand = {
   readonly rights: (typeof CONTAINER_KINDS)[keyof typeof CONTAINER_KINDS]
   /**
    * The container's network (`NetworkMode`) and, optionally, another container whose process namespace it joins
-   * (`PidMode`) and its mounts.
+   * (`PidMode`), its mounts and its kernel settings.
    */
-  readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'Mounts' | 'VolumesFrom'>
+  readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'Mounts' | 'VolumesFrom' | 'Sysctls'>
   /** The time after which the command is killed. */
   readonly deadlineMs: number
 }

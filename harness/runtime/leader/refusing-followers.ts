@@ -121,6 +121,14 @@ function refusalIn(error: unknown): string | undefined {
   return says(error.why, FOLLOWS) || !NOT_UP.test(error.why) ? error.why : undefined
 }
 
+/** Returns the node whose answer says most about a cluster that does not serve. It is no follower's refusal, and few others gave it. */
+export function mostTelling(answers: ReadonlyMap<string, string>): string | undefined {
+  const kinds = [...answers.values()].map(kindOf)
+  const rank = (why: string) =>
+    (says(why, FOLLOWS) ? answers.size : 0) + kinds.filter((kind) => kind === kindOf(why)).length
+  return [...answers].sort(([, a], [, b]) => rank(a) - rank(b))[0]?.[0]
+}
+
 /** Names such as NotLeaderError and ERR_NOT_LEADER are split into words first. */
 function says(why: string, patterns: readonly RegExp[]): boolean {
   const words = why.replace(/(?<=[a-z])(?=[A-Z])|_/g, ' ')

@@ -43,6 +43,20 @@ describe('waiting for readiness', () => {
     await expect(awaitReady([NODES[0]], { answers, lastLines }, options)).rejects.toThrow('answer: not the leader')
   })
 
+  it.each([
+    [['not the leader', 'not the leader, ask n3', 'disk full'], 'n3'],
+    [['status 400', 'status 500', 'status 400'], 'n2'],
+  ])('of nodes that answer %j shows the answer and the log of %s', async (errors, node) => {
+    const nodes = errors.map((error, i) => ({ name: `n${i + 1}`, error }))
+    const questions = {
+      answers: ({ error }) => Promise.reject(new Error(error)),
+      lastLines: async ({ name }) => [`log of ${name}`],
+    }
+    await expect(awaitReady(nodes, questions, { deadlineMs: 100, intervalMs: 1 })).rejects.toMatchObject({
+      facts: { node, answer: nodes.find(({ name }) => name === node).error, lines: [`log of ${node}`] },
+    })
+  })
+
   it('abandons a probe that hangs', async () => {
     const answers = () => new Promise<void>(() => {})
     await expect(awaitReady(NODES, { answers, lastLines }, { deadlineMs: 30, intervalMs: 0 })).rejects.toMatchObject({

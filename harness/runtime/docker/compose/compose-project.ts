@@ -15,6 +15,7 @@ import { undoLater } from '../../host/cleanup.ts'
 import { type AttachedSystem, type AttachOptions, attachCluster } from '../attached/attach-cluster.ts'
 import type { Owner } from '../attached/attached-parts.ts'
 import { Keeper, REQUESTS_END_MS } from '../attached/keeper.ts'
+import type { Sysctls } from '../back-off.ts'
 import { createNetwork } from '../cluster-network.ts'
 import { type ClusterDisks, disksFor } from '../disk/cluster-disks.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
@@ -47,6 +48,7 @@ export type ProjectOptions = Omit<AttachOptions, 'owner'> & {
   readonly variables?: { readonly [name: string]: string }
   /** The random seed for ordeal's emulator of AWS EventBridge, if the project uses it. */
   readonly seed?: number
+  readonly sysctls?: Sysctls | undefined
   readonly logs: string
   readonly onWarning: (line: string) => void
   /** This hook runs when the services have started, before ordeal attaches to them. */
@@ -77,7 +79,7 @@ const ADVICE = [
  * EnvironmentError NO_COMPOSE or COMPOSE_FAILED, or an error of `attachCluster`.
  */
 export async function startProject(system: AttachedSystem & Placed, options: ProjectOptions): Promise<AsyncCluster> {
-  const { file, variables, seed = 0, onWarning, before, ...attaching } = options
+  const { file, variables, seed = 0, sysctls: _, onWarning, before, ...attaching } = options
   requireRunName(options.run)
   const [engine, whole] = await Promise.all([connectEngine(), readComposeFile(file, variables)])
   const { config, leftOut } = withoutObstacles(whole, ({ name }) => !options.containers.includes(name))
@@ -232,7 +234,7 @@ class Project {
     ])
     const { subnet } = await createNetwork(docker, name, { ...labels, [TAGS_LABEL]: tags }, 'internal')
     const copies = await makeCopies(docker, copiesOf(this.#config), { name, labels, image: helperImage })
-    const isolated = isolateProject(this.#config, { name, subnet, labels, copies })
+    const isolated = isolateProject(this.#config, { name, subnet, labels, copies, sysctls: this.#options.sysctls })
     const { builds, warnings } = isolated
     const others = this.#options.discover ? [] : await runningCopies(docker, this.#config)
     for (const warning of [...overrideWarnings(this.#options.file), ...warnings, ...others])

@@ -5,6 +5,7 @@
 
 import { posix } from 'node:path'
 import { UsageError } from '../../../core/errors.ts'
+import type { Sysctls } from '../back-off.ts'
 import { FIRST_PORT_LABEL, type Labels, READY_PORT_LABEL } from '../labels.ts'
 import { addressIn } from '../subnets.ts'
 import { addressesInFiles, readdressed } from './addresses.ts'
@@ -24,6 +25,8 @@ export type ProjectPlace = {
   readonly subnet: string
   readonly labels: Labels
   readonly copies: readonly MountCopy[]
+  /** The kernel settings of each node's network namespace. They replace those of the same name in the file. */
+  readonly sysctls?: Sysctls | undefined
 }
 
 export type IsolatedProject = {
@@ -190,6 +193,7 @@ function serviceOf(
     },
     logging: { driver: 'json-file' },
     restart: restartOf(service, member),
+    ...(place.sysctls && !member.isOneShot && { sysctls: { ...service.sysctls, ...place.sysctls } }),
     ...(healthcheck && { healthcheck }),
     ...(build && { build: buildOf(build, members, place) }),
     ...(deploy && { deploy: without(deploy, ['replicas', 'restart_policy']) }),

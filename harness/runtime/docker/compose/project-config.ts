@@ -49,6 +49,7 @@ export type ComposeService = Open<{
   post_start: readonly Hook[]
   tmpfs: string | readonly string[]
   volumes_from: readonly string[]
+  sysctls: Named<string>
   pid: string
   ipc: string
   'x-ordeal': unknown

@@ -47,6 +47,15 @@ describe('an isolated project', () => {
     expect(warnings).toEqual(['an empty volume stands in for the volume data'])
   })
 
+  it('adds kernel settings to those of its nodes, and gives none to a job', () => {
+    const services = { db: { sysctls: { own: '1' } }, init: { network_mode: 'none', 'x-ordeal': { once: true } } }
+    const { config } = isolateProject({ name: 'shop', services }, { ...PLACE, copies: [], sysctls: { cap: '2' } })
+    expect([config.services['db'].sysctls, config.services['init'].sysctls]).toEqual([
+      { own: '1', cap: '2' },
+      undefined,
+    ])
+  })
+
   it('has a service with a fixed address for each replica', () => {
     const { services } = isolated({ kv: { deploy: { replicas: 2 } }, backup: { volumes_from: ['kv:ro'] } }).config
     expect(Object.keys(services)).toEqual(['kv-1', 'kv-2', 'backup'])
