@@ -28,6 +28,9 @@ import {
 } from './log-window.ts'
 
 const MOST_NODES = 16
+/** The top of a stall's page has this many lines of each node, from this long before and after the outage began. */
+const OUTAGE_LINES = 8
+const OUTAGE_NS = { before: 1e9, after: 3e9 }
 const PROBE_BYTES = 16_384
 const WINDOW_BYTES = 400_000
 /** The timeline reads at most RUN_BYTES of each node's log, and keeps at most RUN_LINES lines of all nodes together. */
@@ -91,13 +94,9 @@ export function readRunLog(directory: string, record: RunRecord, history: Histor
 }
 
 /** Returns the lines of the start-up, of each step of a script, and of the time after it. A step's moment is its end. */
-export function readStepLogs(directory: string, { zeroAt = '', story }: ScriptRecord): readonly StepLines[] {
-  const zeroMs = Date.parse(zeroAt)
-  const logs = (Number.isFinite(zeroMs) ? nodesIn(join(directory, 'nodes')) : []).map((node) => {
-    const { text, isWhole } = textNear(directory, node, zeroMs, 0, SCRIPT_BYTES)
-    return { node, isWhole, all: stampedLines(text, zeroMs, -Infinity) }
-  })
-  if (logs.every(({ all }) => all.length === 0)) return []
+export function readStepLogs(directory: string, { zeroAt, story }: ScriptRecord): readonly StepLines[] {
+  const logs = attemptLogs(directory, zeroAt, 0)
+  if (logs.length === 0) return []
   const scenes = story.moments.filter(({ scene }) => scene)
   const steps = scenes.length > 0 ? scenes : story.moments.toSorted((a, b) => a.timeNs - b.timeNs)
   const ends = [
@@ -111,13 +110,41 @@ export function readStepLogs(directory: string, { zeroAt = '', story }: ScriptRe
   ]
   return ends.map(({ title, toNs }, i) => {
     const fromNs = ends[i - 1]?.toNs ?? -Infinity
-    const parts = logs.map(({ node, all, isWhole }) => {
-      const during = all.filter(({ timeNs }) => timeNs > fromNs && timeNs <= toNs)
-      const lines = variedLines(during, STEP_LINES).map((line) => ({ node, ...line }))
-      return { lines, isWhole: isWhole && lines.length === during.length }
-    })
-    return { title, fromNs, toNs, ...merged(parts) }
+    return { title, fromNs, toNs, ...linesBetween(logs, fromNs, toNs, STEP_LINES) }
   })
+}
+
+/** Returns the lines from just before the last write that a stalled cluster acknowledged, until the first seconds of its stall. */
+export function readOutageLog(directory: string, record: ScriptRecord, history: History): StepLines | undefined {
+  const { untilNs, seconds } = record.stall?.outage ?? {}
+  if (untilNs === undefined || seconds === undefined) return undefined
+  const beganNs = untilNs - seconds * 1e9
+  const served = [...history.ops()].findLast(({ f, type, time }) => f === 'write' && type === 'ok' && time <= beganNs)
+  const [fromNs, toNs] = [(served?.time ?? beganNs) - OUTAGE_NS.before, beganNs + OUTAGE_NS.after]
+  const logs = attemptLogs(directory, record.zeroAt, fromNs)
+  if (logs.length === 0) return undefined
+  return { title: 'The start of the outage', fromNs, toNs, ...linesBetween(logs, fromNs, toNs, OUTAGE_LINES) }
+}
+
+type NodeLog = { readonly node: string; readonly isWhole: boolean; readonly all: readonly LogLine[] }
+
+/** Reads each node's log around this time. The list is empty if no node logged anything. */
+function attemptLogs(directory: string, zeroAt: string | undefined, atNs: number): readonly NodeLog[] {
+  const zeroMs = Date.parse(zeroAt ?? '')
+  const logs = (Number.isFinite(zeroMs) ? nodesIn(join(directory, 'nodes')) : []).map((node) => {
+    const { text, isWhole } = textNear(directory, node, zeroMs, atNs, SCRIPT_BYTES)
+    return { node, isWhole, all: stampedLines(text, zeroMs, -Infinity) }
+  })
+  return logs.every(({ all }) => all.length === 0) ? [] : logs
+}
+
+function linesBetween(logs: readonly NodeLog[], fromNs: number, toNs: number, most: number): RunLog {
+  const parts = logs.map(({ node, all, isWhole }) => {
+    const during = all.filter(({ timeNs }) => timeNs > fromNs && timeNs <= toNs)
+    const lines = variedLines(during, most).map((line) => ({ node, ...line }))
+    return { lines, isWhole: isWhole && lines.length === during.length }
+  })
+  return merged(parts)
 }
 
 /** Returns `most` consecutive lines around this time. */

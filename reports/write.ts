@@ -19,7 +19,7 @@ import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
 import type { LogWindow, RunLog } from './log-window.ts'
 import { type PlanSource, readPlanSources } from './plan-sources.ts'
-import { readNodeLogs, readRunLog, readStepLogs } from './read-node-logs.ts'
+import { readNodeLogs, readOutageLog, readRunLog, readStepLogs } from './read-node-logs.ts'
 import { writeWhole } from './write-whole.ts'
 
 /**
@@ -85,7 +85,13 @@ export function writeScriptReports(
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
     ...written(directory, 'junit.xml', () => tryJunit(record)),
     ...written(directory, 'report.html', () =>
-      scriptReport(pasteable, history, readStepLogs(directory, record), readPlanSources(directory, record)),
+      scriptReport(
+        pasteable,
+        history,
+        readStepLogs(directory, record),
+        readPlanSources(directory, record),
+        readOutageLog(directory, record, history),
+      ),
     ),
   ]
 }

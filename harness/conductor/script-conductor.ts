@@ -35,7 +35,7 @@ export type ScriptSetting = VerbSetting & {
   readonly deadlineMs: number
   /** The request that a node must answer to count as ready. The default is a read of a register. */
   readonly ready?: ClientRequest
-  readonly patience?: (() => Pick<ScriptAnswer, 'readMs' | 'commitMs'>) | undefined
+  readonly patience?: (() => Omit<ScriptAnswer, 'timeNs'>) | undefined
 }
 
 type Operation = Call & {
@@ -56,6 +56,8 @@ export class ScriptConductor {
   /** The descriptions of all contract breaches by clients, in order. */
   readonly #breaches: string[] = []
   #index = 0
+  /** The last leader that a script was told of. */
+  lastLeader: Pick<ScriptAnswer, 'leader' | 'isInferred'> = {}
 
   constructor(setting: ScriptSetting) {
     const { runtime, deadlineMs, load } = setting
@@ -144,7 +146,9 @@ export class ScriptConductor {
       }
       case 'leader': {
         const leader = yield* settled(runtime.cluster.leader?.())
-        return leader === undefined ? {} : { leader, isInferred: runtime.cluster.isLeaderInferred === true }
+        if (leader === undefined) return {}
+        this.lastLeader = { leader, isInferred: runtime.cluster.isLeaderInferred === true }
+        return this.lastLeader
       }
       case 'patience':
         return this.#setting.patience?.() ?? {}

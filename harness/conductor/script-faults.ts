@@ -44,6 +44,8 @@ export class ScriptFaults {
   readonly #origin: Origin
   readonly #nodes: readonly string[]
   #members: readonly string[]
+  /** This is true while the script has a packet delay that it can do without. */
+  mayEndDelay = false
 
   constructor(runner: PlanRunner, origin: Origin, nodes: readonly string[]) {
     this.#runner = runner
@@ -89,6 +91,7 @@ export class ScriptFaults {
       case 'cut':
         return yield* this.#replaceCut(command.grudge, onCut)
       case 'delay':
+        this.mayEndDelay = command.mayEndEarly === true && Object.keys(command.links).length > 0
         return yield* this.#replaceDelay(command.links, command.ms)
       case 'rules': {
         const { rules } = command

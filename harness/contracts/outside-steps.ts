@@ -77,11 +77,12 @@ export function* tryInTurn(...[nodes, request, deadlineMs]: Parameters<typeof fi
 export function commit(nodes: readonly string[], deadlineMs: number): Step<Served> {
   return checkedStep(commit, { nodes, deadlineMs }, function* (): Step<Served> {
     const key = `commit-${Math.round((yield* now()) / 1000)}`
-    const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
+    const { readMs = Infinity, commitMs = Infinity, writtenKey = key, writesFirst } = yield { do: 'patience' }
     const limitMs = Math.min(deadlineMs, commitMs)
     // Poll with reads first, because each write that times out needs a new client. But a leader without a no-op needs a write.
-    const read = { f: 'read', key, value: null }
-    const reader = yield* (readMs < deadlineMs ? tryInTurn : firstToServe)(nodes, read, Math.min(readMs, limitMs))
+    const read = { f: 'read', key: writtenKey, value: null }
+    const poll = readMs < deadlineMs ? tryInTurn : firstToServe
+    const reader = writesFirst ? '' : yield* poll(nodes, read, Math.min(readMs, limitMs))
     const write = (value: number) => ({ f: 'write', key: `${key}-${value}`, value })
     return yield* firstToServe(
       typeof reader === 'string' ? nodes : [...new Set([reader.node, ...nodes])],

@@ -42,7 +42,7 @@ export interface ScriptRuntime {
     AsyncCluster | SimCluster,
     'nodes' | 'ports' | 'leader' | 'status' | 'messages' | 'findValues'
   > &
-    Pick<AsyncCluster, 'isLeaderInferred' | 'terms'>
+    Pick<AsyncCluster, 'isLeaderInferred' | 'terms' | 'backOffMaxMs'>
   /** The number of events so far, if the cluster is simulated. */
   readonly events?: number
   /** Returns the time in ns since the run's start, as an integer that never decreases. */

@@ -88,8 +88,11 @@ export type ScriptCommand =
    * network. The client operations in `calls` start as soon as the links are cut, before that verification.
    */
   | { readonly do: 'cut'; readonly grudge: Grudge; readonly calls?: readonly ScriptCall[] }
-  /** Replaces the previous delay of packets. `links` maps each receiver to its senders, and an empty map ends the delay. */
-  | { readonly do: 'delay'; readonly links: Grudge; readonly ms: number }
+  /**
+   * Replaces the previous delay of packets. `links` maps each receiver to its senders, and an empty map ends the delay.
+   * If the script only uses it to widen a race, `mayEndEarly` lets ordeal remove it during an outage of real servers.
+   */
+  | { readonly do: 'delay'; readonly links: Grudge; readonly ms: number; readonly mayEndEarly?: boolean }
   /** Asks once for the leader, and does not wait for one. */
   | { readonly do: 'leader' }
   /** Asks how long a form from outside should wait for the store. */
@@ -121,6 +124,9 @@ export type ScriptAnswer = {
   /** After `patience`, how long to poll with reads alone before writes are tried, and how long to wait for a commit at most. */
   readonly readMs?: number
   readonly commitMs?: number
+  /** After `patience` on real servers, a key that has a value, and whether a wait should begin with writes instead of reads. */
+  readonly writtenKey?: string | undefined
+  readonly writesFirst?: boolean
   /** In the answer to the command `find`, where the nodes' files hold the values. If the search failed, `seen` says why. */
   readonly found?: readonly FoundValue[]
   /** In the answer to the command `step`, this has the nodes that the step hit or chose. */

@@ -23,6 +23,7 @@ const OBSERVED: Readonly<Record<string, string>> = {
   'majority-stalled': 'a connected majority acknowledged no write',
   'stalled-no-leader': 'a connected majority showed no sign of a leader',
   'stalled-lagging': 'a connected follower did not get the new writes',
+  'stalled-hang': 'a node of a connected majority stopped answering',
   'stalled-exit': 'a server that the majority needed exited',
   'cured-by-restart': 'the nodes had different states, and agreed after a restart',
   'survives-restart': 'the nodes had different states, even after a restart',

@@ -106,7 +106,7 @@ export const STALLED = 'majority-stalled'
 export const STALL_NAMES = [STALLED, 'no-write-served'] as const
 export type StallName = (typeof STALL_NAMES)[number]
 export const EXITED = 'unexpected-exit'
-export const STALL_SIGNS = ['no-leader', 'lagging', 'exit'] as const
+export const STALL_SIGNS = ['no-leader', 'lagging', 'hang', 'exit'] as const
 
 export type Stall = {
   /** A stall is 'doubted' if the machine or the client may be to blame, and 'repeated' if it was not waited out. */

@@ -156,7 +156,7 @@ function* earliestRead(store: Store, among: NodeNames): Step<number> {
   const limitMs = Math.min(PATIENCE_MS, readMs + commitMs)
   let writeAtMs = readMs
   for (let waitedMs = 0; waitedMs < limitMs; waitedMs = ((yield* steps.now()) - beganNs) / 1e6) {
-    // A leader without a no-op serves no read until a client writes.
+    // A leader without a no-op serves no read until a client writes. Reads still come first, since a write would hide a stale one.
     if (waitedMs > writeAtMs) {
       for (const node of among) yield* steps.begin(node, store.filler(), readMs, ANY_CLIENT)
       writeAtMs += readMs

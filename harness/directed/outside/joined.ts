@@ -12,26 +12,32 @@ import { JOINED } from './markers.ts'
 import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
 
 const JOINING_MS = 15_000
+/** If the files do not show the write, reads must. A follower may refuse them all, so that wait is short. */
+const READING_MS = 2_000
 const ELECTION_MS = 30_000
 const POLL_MS = 200
 const KEY = 'joined'
 
-/** Waits until a write has reached the files of every member. Throws NOT_JOINED or CLIENT_DOES_NOT_WORK. */
+/** Waits until a write has reached every member. Throws NOT_JOINED or CLIENT_DOES_NOT_WORK. */
 export function* awaitMembers(store: Store): Step<void> {
   const writers = [yield* store.commit(store.members), ...store.members]
   const { node } = yield* steps.firstToServe(writers, write(JOINED, KEY), PATIENCE_MS)
-  const holders = yield* soleHolders(store, JOINING_MS)
+  const isBlind = (yield* inFiles(store)).length === 0
+  const holders = yield* isBlind ? soleHolders(store, inReads, READING_MS) : soleHolders(store, inFiles, JOINING_MS)
   if (!store.abilities?.hasWeakReads) yield* readBack(store, node)
   if (holders.length === 0) return
-  // The files may hide what a follower has. A member proves itself if a bare majority with it works.
+  // Files and reads may hide what a follower has. A member proves itself if a bare majority with it works.
   const missing = store.without(...holders)
   const majority = [...missing, ...holders].slice(0, store.majority)
   yield* store.link(majority)
   const isProved = yield* showsWrite(majority)
   yield* store.link(store.members)
+  if (isProved) return
+  // Without the files, a late node cannot be told from a stall, which the form itself will report.
+  if (isBlind) return void (yield* soleHolders(store, inReads, JOINING_MS))
   // The cut may have kept a late node from joining, so that node gets as long as a stalled majority would.
   const { commitMs = Infinity } = yield { do: 'patience' }
-  if (isProved || (yield* soleHolders(store, commitMs < Infinity ? commitMs : JOINING_MS)).length === 0) return
+  if ((yield* soleHolders(store, inFiles, commitMs < Infinity ? commitMs : JOINING_MS)).length === 0) return
   const seen =
     `${listed(missing)} probably never joined the cluster: without any fault, a write reached only the files of ${listed(holders)}, ` +
     `and ${listed(majority)} could not serve it by themselves`
@@ -40,13 +46,26 @@ export function* awaitMembers(store: Store): Step<void> {
   })
 }
 
-/** Returns the members whose files have the write, if others still lack it after `ms`. */
-function* soleHolders({ members }: Store, ms: number): Step<NodeNames> {
+/** Returns the members that are seen to have the write, if others still lack it after `ms`. */
+function* soleHolders(store: Store, look: (store: Store) => Step<NodeNames>, ms: number): Step<NodeNames> {
   for (const beganNs = yield* steps.now(); ; yield* steps.sleep(POLL_MS)) {
-    const holders = holdersOf(JOINED, (yield* steps.find([JOINED], members)).found ?? [])
-    if (holders.length === 0 || holders.length === members.length) return []
+    const holders = yield* look(store)
+    if (holders.length === store.members.length) return []
     if ((yield* msSince(beganNs)) >= ms) return holders
   }
+}
+
+function* inFiles({ members }: Store): Step<NodeNames> {
+  return holdersOf(JOINED, (yield* steps.find([JOINED], members)).found ?? [])
+}
+
+function* inReads({ members }: Store): Step<NodeNames> {
+  const holders: string[] = []
+  for (const node of members) {
+    const { type, value } = yield* steps.finish(yield* steps.begin(node, read(KEY), READING_MS, ANY_CLIENT))
+    if (type === 'ok' && steps.plainValue(value) === JOINED) holders.push(node)
+  }
+  return holders
 }
 
 /** With a wrong read request, every write would seem lost. A failed read at the writer proves nothing, since the others may lag. */

@@ -31,9 +31,9 @@ export function* holds(node: string, marker: number): Step<boolean> {
 
 /** The read comes first, because each write that times out needs a new client. */
 function* serves(store: Store, node: string, deadlineMs: number, readsFirst: boolean): Step<boolean> {
-  return (
-    (!readsFirst || (yield* succeeds(node, read(), deadlineMs))) && (yield* succeeds(node, store.filler(), deadlineMs))
-  )
+  const { writtenKey, writesFirst } = yield { do: 'patience' }
+  if (readsFirst && !writesFirst && !(yield* succeeds(node, read(writtenKey), deadlineMs))) return false
+  return yield* succeeds(node, store.filler(), deadlineMs)
 }
 
 /** Estimates the shortest election timeout in ms. It pauses the leader, because TCP needs long to recover from a cut. */
@@ -86,7 +86,8 @@ export function* growTail(store: Store, leader: string, entries: number, marker:
 
 /** Starts enough clients for a burst, so that none has to start in the middle of a race. */
 export function* warmClients(store: Store, node: string): Step<void> {
-  yield* store.burst(node, read)
+  const { writtenKey } = yield { do: 'patience' }
+  yield* store.burst(node, () => read(writtenKey))
 }
 
 /** Waits until these nodes commit, and returns true if they have the value under each key. */

@@ -119,7 +119,8 @@ export class Store {
   /** Delays the packets that reach the nodes, if this host can. The delay only widens a race, so no check depends on it. */
   *delay(nodes: NodeNames, ms: number): Step<void> {
     if (this.abilities?.canDelay !== true) return
-    yield* steps.delay(Object.fromEntries(nodes.map((node) => [node, this.without(node)])), ms)
+    const links = Object.fromEntries(nodes.map((node) => [node, this.without(node)]))
+    yield { do: 'delay', links, ms, mayEndEarly: true }
   }
 
   *stop(how: 'kill' | 'powerOff' | 'pause', nodes: NodeNames): Step<void> {

@@ -35,7 +35,9 @@ export function unservedIn(closing: ClosingReads | undefined): Stall | undefined
 
 export function* closingReads(parts: StallParts): Steps<ClosingReads> {
   const reads: number[] = []
-  const keys = sampleOf(parts.ops)
+  // A store may answer a missing key with an error. A simulated seed keeps the reads of its history.
+  const isWritten = (key: string) => parts.ops.some((op) => isClientOp(op) && op.f === 'write' && op.key === key)
+  const keys = sampleOf(parts.ops).filter((key) => parts.watch.isSimulated || isWritten(key))
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
   parts.conductor.phase('final')
   const stall = yield* awaitCommit(parts)

@@ -1,4 +1,4 @@
-/** Tells a stalled majority that has no leader from one whose follower stays behind. */
+/** Tells whether a stalled majority has no leader, a follower that stays behind, or a node that hangs. */
 import type { Step } from '../../contracts/script-steps.ts'
 import { holdersOf } from '../../core/found-value.ts'
 import { isClientOp, type Op } from '../../core/history/op.ts'
@@ -7,13 +7,22 @@ import { listed } from '../../core/listed.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import type { Stall } from '../../core/results/script-record.ts'
 
-/** Only a leader adds a write to its log. `marker` is the value of the failed writes, and `spans` are the roles reported meanwhile. */
-export function* signOfStall(
-  majority: readonly string[],
-  marker: number,
-  ops: readonly Op[],
-  spans: readonly TermSpan[],
-): Step<Pick<Stall, 'sign' | 'sentence'> | undefined> {
+type Probed = {
+  readonly majority: readonly string[]
+  /** The value of the writes that have failed since `beganNs`. */
+  readonly marker: number
+  readonly beganNs: number
+  /** The nodes that did not answer the last of those writes, although it had a long timeout. */
+  readonly unanswered: readonly string[]
+  readonly ops: readonly Op[]
+  readonly roles: readonly TermSpan[]
+}
+
+/** Only a leader adds a write to its log. */
+export function* signOfStall(probed: Probed): Step<Pick<Stall, 'sign' | 'sentence'> | undefined> {
+  const { majority, marker, beganNs, ops, roles } = probed
+  // If no node ever said that it leads, the store may have another word for that, so its roles show nothing.
+  const spans = roles.some(({ role }) => role === 'leader') ? roles.filter(({ toNs }) => toNs >= beganNs) : []
   const leaders = majority.filter((node) => spans.some((span) => span.node === node && span.role === 'leader'))
   if (leaders.length === 0 && majority.every((node) => spans.some((span) => span.node === node)))
     return { sign: 'no-leader', sentence: `By their own status, ${listed(majority)} elected nobody` }
@@ -29,10 +38,22 @@ export function* signOfStall(
       sign: 'lagging',
       sentence: `The files suggest that ${lacking} never caught up, since only ${listed(holders)} stored new writes`,
     }
+  const hung = holders.length === 0 ? hangingIn(probed) : []
+  if (hung.length > 0)
+    return {
+      sign: 'hang',
+      sentence: `${listed(hung)} stopped answering, and ${hung.length === 1 ? 'seems' : 'seem'} to hang`,
+    }
   if (leaders.length > 0) return { sentence: `Meanwhile, ${listed(leaders)} claimed to lead` }
   if (found.length === 0 || holders.length > 0) return undefined
   return {
     sign: 'no-leader',
     sentence: `No node stored a new write, so ${lacking} elected nobody, or their leader does not store writes`,
   }
+}
+
+/** A healthy follower is silent too while it forwards a write. So without `status`, only a majority that is all silent counts. */
+function hangingIn({ majority, unanswered, roles, beganNs }: Probed): readonly string[] {
+  if (roles.length === 0) return unanswered.length === majority.length ? majority : []
+  return unanswered.filter((node) => !roles.some((span) => span.node === node && span.toNs >= beganNs))
 }

@@ -1,7 +1,7 @@
 /** Tells a cluster that has stalled from one that is only slow. */
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import { CLIENT_DIED, CLIENT_STARTING } from '../../contracts/client.ts'
-import { NotReached } from '../../contracts/script.ts'
+import { NotReached, type ScriptAnswer } from '../../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../../contracts/script-runtime.ts'
 import { type ClientOp, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
@@ -9,6 +9,7 @@ import { outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { isMissExcused, STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
 import type { Attempted } from './attempt-clients.ts'
+import { connectedMajority } from './connected-majority.ts'
 
 const LOOK_EVERY_NS = 2e9
 /** A server has exited for good if it is dead at this many looks in a row. That leaves time for a restart policy. */
@@ -17,17 +18,22 @@ const DEAD_LOOKS = 5
 const SLOW_LOOK_NS = 1e9
 /** One hiccup explains no long outage, so the store is excused only if such looks fill this share of it. */
 const OVERLOADED_SHARE = 0.05
-/** TCP doubles the pause between its retransmissions up to this. So a healed link may stay silent for as long as it was cut. */
+/** Unless the cluster caps it, TCP doubles the pause between its retransmissions up to this. So a healed link may stay silent for as long as it was cut. */
 const BACK_OFF_MAX_MS = 120_000
 const PATIENCE_MIN_MS = BACK_OFF_MAX_MS + 5_000
 /** An outage of this length may be a stall. Once a stall is proved, no wait needs to be longer. */
 const SUSPICIOUS_MS = 15_000
 const READS_ALONE_MS = 5_000
+/** A delay of packets can choke a store, so an outage under it proves nothing. It is removed after this long. */
+const DELAYED_OUTAGE_MS = 5_000
 /** An election may end just before the first write by chance, but hardly this often. */
 const REVIVALS_MIN = 3
 const NO_NO_OP =
   'Reads often failed until ordeal sent a write. Probably a new leader serves no read until a client writes, ' +
   'because it appends no entry of its own (Raft paper, section 8), or the client takes a missing key for an error.'
+const WRITES_FIRST =
+  'Reads failed until ordeal sent a write, so later waits began with writes. ' +
+  'A new leader that appends no entry of its own serves no read until a client writes (Raft paper, section 8).'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
 export const EVENTS_PER_SECOND_MAX = 5_000
@@ -50,6 +56,9 @@ export class StallWatch {
   #failures: ClientOp[] = []
   /** Counts the outages that ended at the first write, less the other long ones. */
   #revivals = 0
+  #writtenKey: string | undefined
+  /** This is set on real servers once an outage has ended at the first write. */
+  #needsWrite = false
   readonly #attempt: Attempt
   stall: Stall | undefined
   hasProbed = false
@@ -61,6 +70,10 @@ export class StallWatch {
 
   get hasServed(): boolean {
     return this.#servedNs !== undefined
+  }
+
+  get isSimulated(): boolean {
+    return this.#attempt.system.runtime === 'sim'
   }
 
   get skipsProbes(): boolean {
@@ -76,8 +89,16 @@ export class StallWatch {
     const { system, isConvicted } = this.#attempt
     if (!this.hasServed || this.skipsProbes || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
-    const hasWriteFailed = this.#failures.some((op) => outageKindOf(op) === 'write')
-    return hasWriteFailed || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
+    return this.#failedWrites.length > 0 || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
+  }
+
+  get #failedWrites(): readonly ClientOp[] {
+    return this.#failures.filter((op) => outageKindOf(op) === 'write')
+  }
+
+  /** An outage of this length is still normal for the store, to judge by its earlier ones. */
+  get #usualMs(): number {
+    return Math.round((PATIENCE_IN_OUTAGES * this.#longestOutageNs) / 1e6)
   }
 
   get exited(): readonly string[] {
@@ -85,6 +106,7 @@ export class StallWatch {
   }
 
   get warnings(): readonly string[] {
+    if (this.#needsWrite) return [WRITES_FIRST]
     return this.#revivals < REVIVALS_MIN ? [] : [NO_NO_OP]
   }
 
@@ -95,22 +117,29 @@ export class StallWatch {
   /** Unless the user has chosen the time, a store that has been slow to come back gets more. */
   patienceMs(name: StallName): number {
     const { recoveryMs } = this.#attempt.spec
-    const usualMs = Math.round((PATIENCE_IN_OUTAGES * this.#longestOutageNs) / 1e6)
-    const backOffMs = Math.min(BACK_OFF_MAX_MS, Math.max(0, this.#outageFromNs - this.#firstCutNs) / 1e6)
+    const [usualMs, { backOffMaxMs = BACK_OFF_MAX_MS }] = [this.#usualMs, this.#runtime.cluster]
+    const backOffMs = Math.min(backOffMaxMs, Math.max(0, this.#outageFromNs - this.#firstCutNs) / 1e6)
     const fullMs = recoveryMs === undefined ? Math.max(PATIENCE_MIN_MS, usualMs) : recoveryMs + backOffMs
     return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs
   }
 
   /**
-   * Tells a script how long to wait with reads alone before it also tries writes, and how long to wait for a commit. In the simulator it
-   * waits with reads alone, because a write would change the seed's history.
+   * Tells a script how long to wait with reads alone before it also tries writes, and how long to wait for a commit after that. In the
+   * simulator it waits with reads alone, of a key that nobody wrote, because any other request would change the seed's history.
    */
-  readonly patience = (): { readMs: number; commitMs: number } => {
-    const { system, beganUnready } = this.#attempt
-    return {
-      readMs: system.runtime === 'sim' && !beganUnready ? Infinity : READS_ALONE_MS,
-      commitMs: this.hasServed ? this.patienceMs(STALLED) : Infinity,
-    }
+  readonly patience = (): Pick<ScriptAnswer, 'readMs' | 'commitMs' | 'writtenKey' | 'writesFirst'> => {
+    const wholeMs = this.hasServed ? this.patienceMs(STALLED) : Infinity
+    if (this.isSimulated) return { readMs: this.#attempt.beganUnready ? READS_ALONE_MS : Infinity, commitMs: wholeMs }
+    const readMs = Math.min(READS_ALONE_MS, wholeMs / 2)
+    const writesFirst = this.#needsWrite || this.#writtenKey === undefined
+    return { readMs, commitMs: writesFirst ? wholeMs : wholeMs - readMs, writtenKey: this.#writtenKey, writesFirst }
+  }
+
+  /** Returns for how long writes have been failing at each of these nodes. A simulated seed keeps its longer wait. */
+  writingMs(nodes: readonly string[]): number {
+    const nowNs = this.#runtime.nowNs()
+    const firstNs = nodes.map((node) => this.#failedWrites.find((op) => op.node === node)?.time ?? nowNs)
+    return this.isSimulated ? 0 : (nowNs - Math.max(...firstNs)) / 1e6
   }
 
   /** Returns why the present outage of these nodes may not be the store's fault. */
@@ -126,10 +155,9 @@ export class StallWatch {
     return (this.#servedNs ?? -1) > timeNs
   }
 
-  /** If no node ever said that it leads, the store may have another word for that, so its roles show nothing. */
-  rolesSince(timeNs: number): readonly TermSpan[] {
-    const spans = this.#runtime.cluster.terms?.() ?? []
-    return spans.some(({ role }) => role === 'leader') ? spans.filter(({ toNs }) => toNs >= timeNs) : []
+  /** The roles that the nodes have reported so far. */
+  get roles(): readonly TermSpan[] {
+    return this.#runtime.cluster.terms?.() ?? []
   }
 
   /** An attempt reports its first stall, unless that one is excused and this one is not. */
@@ -156,10 +184,14 @@ export class StallWatch {
     else this.#noteWrite(op)
   }
 
-  #noteWrite({ node, time }: ClientOp): void {
+  #noteWrite({ f, node, key, time }: ClientOp): void {
     const refused = this.#failures.filter((op) => op.node === node)
-    if (refused.length > 0 && this.outageMs > READS_ALONE_MS / 2)
-      this.#revivals += this.#readNs <= this.#outageFromNs && refused.every(({ f }) => f === 'read') ? 1 : -1
+    if (refused.length > 0 && this.outageMs > READS_ALONE_MS / 2) {
+      const isRevival = this.#readNs <= this.#outageFromNs && refused.every((op) => op.f === 'read')
+      this.#revivals += isRevival ? 1 : -1
+      this.#needsWrite ||= isRevival && !this.isSimulated
+    }
+    if (f === 'write') this.#writtenKey ??= key
     if (this.stall === undefined) this.#longestOutageNs = Math.max(this.#longestOutageNs, time - (this.#servedNs ?? 0))
     this.#servedNs = this.#lookedNs = time
     this.#events = this.#runtime.events ?? 0
@@ -167,11 +199,19 @@ export class StallWatch {
     this.beginOutage()
   }
 
+  get #mayBeChoked(): boolean {
+    const isLong = this.outageMs > Math.max(DELAYED_OUTAGE_MS, this.#usualMs)
+    return !this.isSimulated && isLong && this.#failedWrites.length > 0
+  }
+
   /**
    * Looks at the servers during an outage. Throws NotReached if those that have exited leave no majority, since waiting is then useless.
    * The ServerWatch judges exits. These looks only end the wait, and also work where no exit is reported.
    */
-  *look(members: readonly string[], { verbs }: ScriptConductor): Steps<void> {
+  *look(members: readonly string[], conductor: ScriptConductor): Steps<void> {
+    const { verbs } = conductor
+    if (verbs.commands.mayEndDelay && this.#mayBeChoked && connectedMajority(members, conductor) !== undefined)
+      yield* verbs.complete(verbs.commands.carryOut({ do: 'delay', links: {}, ms: 0 }))
     const { cluster, nowNs, events = 0 } = this.#runtime
     if (nowNs() < this.#lookedNs + LOOK_EVERY_NS || !cluster.ports.names.includes('process')) return
     const isStorm = events - this.#events > (EVENTS_PER_SECOND_MAX * (nowNs() - this.#lookedNs)) / 1e9

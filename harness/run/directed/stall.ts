@@ -5,7 +5,7 @@ import type { ClientRequest } from '../../contracts/client.ts'
 import { ANSWER_MS, onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached, type Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
-import { begin, cut, finish, now, type Step } from '../../contracts/script-steps.ts'
+import { begin, cut, type Finished, finish, now, type Step } from '../../contracts/script-steps.ts'
 import type { Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
@@ -17,6 +17,10 @@ import type { StallWatch } from './stall-watch.ts'
 export const WRITING_SHARE = 0.25
 /** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
+/** A client may give up a little before its deadline. */
+const DEADLINE_SHARE = 0.9
+
+type LastWrite = Finished & { readonly node: string }
 
 export type StallParts = {
   readonly conductor: ScriptConductor
@@ -81,31 +85,67 @@ function* probe(parts: StallParts, majority: readonly string[], name: StallName)
     yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
   const [beganNs, patienceMs] = [yield* now(), watch.patienceMs(name)]
   const write = (id: number | string) => ({ f: 'write', key: `stall-${beganNs}-${id}`, value: marker })
-  const tried = yield* tryInTurn(majority, write, Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs))
+  const leftMs = Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs - watch.writingMs(majority))
+  const tried = yield* tryInTurn(majority, write, leftMs)
   if (typeof tried !== 'string') return undefined
   const isRepeated = watch.isRepeated(name)
-  const answers = isRepeated ? tried : yield* writeOnceMore(majority, write)
+  const lastWrites = isRepeated ? [] : yield* writeOnceMore(majority, write)
   // Any acknowledgement ends the outage, also the late one of a write that the script has left open.
   if (watch.hasServedSince(beganNs)) return undefined
   const outage = { nodes: majority, seconds: Math.floor(watch.outageMs / 1000), untilNs: yield* now() }
-  const claim = `${listed(majority)} were a connected majority, but acknowledged no write for ${outage.seconds} s`
+  const claim = `${listed(majority)} were a connected majority, but acknowledged no write for ${outage.seconds} s${faultsBeside(majority, parts)}`
   if (isRepeated)
     return { status: 'repeated', sentence: `${claim}. Ordeal waited no longer, since an earlier attempt had stalled` }
   const doubt = watch.doubtAbout(majority)
   if (doubt !== undefined) return doubted(claim, doubt)
-  const seen = yield* signOfStall(majority, marker, ops, watch.rolesSince(beganNs))
-  const sentence = [claim, seen?.sentence ?? [], `The last answers were ${answers}`].flat().join('. ')
+  const unanswered = lastWrites.filter((operation) => isUnanswered(operation, ops)).map(({ node }) => node)
+  const seen = yield* signOfStall({ majority, marker, ops, roles: watch.roles, beganNs, unanswered })
+  const answers = lastWrites.map(({ node, completion }) => `${node}: ${completion.error?.message || 'no answer'}`)
+  const sentence = [
+    claim,
+    lastLeaderOf(parts) ?? [],
+    seen?.sentence ?? [],
+    `The last answers were ${answers.join('; ')}`,
+  ]
+    .flat()
+    .join('. ')
   return { status: 'found', ...seen, sentence, outage }
 }
 
-/** Sends each node one write with a long timeout, since all tries may have been too short for a slow store. Returns their errors as text. */
-function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<string> {
+/** Sends each node one write with a long timeout, since all tries may have been too short for a slow store. */
+function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<readonly LastWrite[]> {
   const open = new Map<string, number>()
   for (const node of nodes) open.set(node, yield* begin(node, write(node), ANSWER_MS, ANY_CLIENT))
-  const answers: string[] = []
-  for (const [node, operation] of open)
-    answers.push(`${node}: ${(yield* finish(operation)).error?.message || 'no answer'}`)
-  return answers.join('; ')
+  const ended: LastWrite[] = []
+  for (const [node, operation] of open) ended.push({ node, operation, completion: yield* finish(operation) })
+  return ended
+}
+
+/** Clients have their own words for a timeout, so only the time shows that a write ran into its deadline. */
+function isUnanswered({ operation }: LastWrite, ops: readonly Op[]): boolean {
+  const [begun, ended] = ops.filter(({ process }) => process === ops[operation]?.process)
+  return (ended?.time ?? 0) - (begun?.time ?? 0) >= DEADLINE_SHARE * ANSWER_MS * 1e6
+}
+
+/** Returns a clause on the faults in force. Each member outside a connected majority is stopped or cut off. */
+function faultsBeside(majority: readonly string[], { members, conductor }: StallParts): string {
+  const { commands } = conductor.verbs
+  const stateOf = (node: string) => {
+    if (commands.waitingFor('start').includes(node)) return 'down'
+    return commands.waitingFor('resume').includes(node) ? 'paused' : 'cut off'
+  }
+  const others = members.filter((node) => !majority.includes(node))
+  const clauses = [...Map.groupBy(others, stateOf)].map(
+    ([state, nodes]) => `${listed(nodes)} ${nodes.length === 1 ? 'was' : 'were'} ${state}`,
+  )
+  return clauses.length === 0 ? ', without any fault in force' : `, while ${listed(clauses)}`
+}
+
+function lastLeaderOf({ watch, conductor }: StallParts): string | undefined {
+  const reported = watch.roles.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term)[0]
+  if (reported !== undefined) return `By its own status, ${reported.node} led last, in term ${reported.term}`
+  const { leader, isInferred } = conductor.lastLeader
+  return leader && `The last leader that ordeal ${isInferred ? 'inferred' : 'saw'} was ${leader}`
 }
 
 export function doubted(claim: string, reason: string): Stall {

@@ -62,10 +62,12 @@ export function scriptReport(
   history: History,
   logs: readonly StepLines[] = [],
   sources: readonly PlanSource[] = [],
+  outage?: StepLines,
 ): string {
   // Steps that are drawn from the Raft logs have no times, so only the section of all lines has theirs.
   const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
   const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, record.plan, history, true))
+  const ofOutage = outage && stepLog(outage.title, outage, record.plan, history, true)
   const source =
     sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({
@@ -79,7 +81,7 @@ export function scriptReport(
       ...(record.terms ? [INSIDE_STYLE] : []),
       ...(sources.length === 0 ? [] : [SOURCE_STYLE]),
     ],
-    main: html`${scriptBanner(record, history, underSteps)}${source}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
+    main: html`${scriptBanner(record, history, underSteps, ofOutage)}${source}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
 ${factSection(record)}
 ${record.sequence === undefined && scriptLogs(record)}
 ${scriptMessages(record, history)}

@@ -4,7 +4,7 @@ import { CHECKERS_FACT, concludeFacts, type ScenarioOutcome } from '../../../har
 import type { History } from '../../../harness/core/history/history.ts'
 import { areOnlyAssertions } from '../../../harness/core/results/assertion.ts'
 import { kindsOf } from '../../../harness/core/results/expectation.ts'
-import { type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
+import { type ScriptRecord, STALL_NAMES, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
 import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
@@ -77,8 +77,13 @@ export const UNACKNOWLEDGED_WRITE = html`<p class="lesson"><b>A write that seems
 A later leader may overwrite it, or commit it. So after an error, a client must treat the outcome as unknown. \
 It can read to find out, or retry with an id by which a duplicate is dropped.</p>`
 
-/** `logs` has what the nodes logged during each step. */
-export function scriptBanner(record: ScriptRecord, history: History, logs: readonly Content[]): Markup {
+/** `logs` has what the nodes logged during each step, and `outage` what they logged when a stall began. */
+export function scriptBanner(
+  record: ScriptRecord,
+  history: History,
+  logs: readonly Content[],
+  outage?: Content,
+): Markup {
   const { plan, verdict, upstream, stopped, warnings } = record
   const settings = chosenSettings({ ...plan, ...plan.load }, record.declared).map((setting) => [
     ' ',
@@ -86,10 +91,14 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
   ])
   const subtitle = [scriptTitle(record), settings]
   const [headline, meaning] = attemptHeadline(record)
-  const missed = whyNotReached(record)
+  const [missed, stall] = [whyNotReached(record), leadingStall(record)]
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
-    [findingBlocks(record), causes(record)],
+    [
+      stall !== undefined && html`<p class="lead">${clipped(stall, LONGEST_SENTENCE)}.</p>`,
+      [findingBlocks(record), causes(record)],
+      stall !== undefined && outage,
+    ],
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
     stepper(record, { id: 'steps', label: 'Steps of the attempt', page: '', history, logs }),
@@ -105,6 +114,13 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
   ])
+}
+
+/** Returns the sentence of a stall, if nothing worse was found. */
+function leadingStall({ stall, violations }: ScriptRecord): string | undefined {
+  return STALL_NAMES.some((name) => name === String(violations)) && stall?.status === 'found'
+    ? stall.sentence
+    : undefined
 }
 
 function causes(record: ScriptRecord): Content {
@@ -123,6 +139,7 @@ function causes(record: ScriptRecord): Content {
 function explanation(record: ScriptRecord): Markup {
   const { plan, verdict, summary, facts, results } = record
   const { T, i } = record.story.numbers
+  const stall = leadingStall(record)
   const steps = record.sequence === undefined ? record.story.moments.flatMap(({ sentence }) => sentence ?? []) : []
   // A sequence of steps needs a conclusion. If the guarantee held, the proved facts are that conclusion.
   const shown = steps.length > 0 && verdict === 'valid' ? 'proved' : 'refuted'
@@ -131,6 +148,7 @@ function explanation(record: ScriptRecord): Markup {
   )
   const ofTerms = results.find(({ checker }) => checker === 'terms')?.anomalies ?? []
   const found = (ofFacts.length > 0 ? [...ofFacts, ...ofTerms] : results.flatMap(({ anomalies }) => anomalies))
+    .filter(({ sentence }) => sentence !== stall)
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')
@@ -141,7 +159,8 @@ function explanation(record: ScriptRecord): Markup {
   const namesEntry = steps.length === 0 && record.sequence === undefined && T !== undefined && i !== undefined
   const [guess, evidence] = [firstGuess(record), evidenceText(record)]
   const entries = [
-    definition('Promised', `${capitalized(clipped(summary, 300))}.`),
+    // A stall breaks no guarantee, and may have kept the script from testing one.
+    stall === undefined && definition('Promised', `${capitalized(clipped(summary, 300))}.`),
     NEWLINE,
     steps.length > 0 && definition('Sequence', sequence),
     found.length > 0 && definition('Found', found),

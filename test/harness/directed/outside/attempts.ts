@@ -10,7 +10,11 @@ export const [SURVIVES, ROLLED_BACK, LATER] = [
   'uncommitted-write-committed-later',
 ]
 
-export function finished(name, { disguise = () => ({}), scenario = {}, spec: more, seed = 1, ...options } = {}) {
+/** With `asReal`, the forms treat the store as they treat real servers. */
+export function finished(
+  name,
+  { disguise = () => ({}), scenario = {}, spec: more, seed = 1, asReal, ...options } = {},
+) {
   const [prepared] = prepareAttempts([name], { system: 'raft-kv', ...options }, seed)
   const { system, spec } = prepared
   const real = startSimCluster(system, { nodes: spec.nodes, settings: spec.settings, seed })
@@ -22,6 +26,7 @@ export function finished(name, { disguise = () => ({}), scenario = {}, spec: mor
   const details = { startedAt: new Date(0), versions: {}, replay: '' }
   return runSimulatedAttempt({
     ...prepared,
+    ...(asReal && { system: { ...system, runtime: 'containers' } }),
     scenario: { ...prepared.scenario, ...scenario },
     spec: { ...spec, ...more },
     cluster,

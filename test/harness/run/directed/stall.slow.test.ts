@@ -70,8 +70,8 @@ describe('a connected majority that commits no write', () => {
   it.each([
     [undefined, /for 12\d s.* n1 and n3 elected nobody/, ['no-election']],
     [['n3'], /n1 never caught up/, ['follower-left-behind']],
-    [[], /s\. The last answers/, []],
-    [PAIR, /s\. The last answers/, []],
+    [[], /cut off\. The last answers/, []],
+    [PAIR, /cut off\. The last answers/, []],
   ])('has stalled, and new writes in the files of %j give %s', (files, sentence, causes) => {
     const record = stalled({ files })
     expect(record).toMatchObject({ verdict: 'invalid', outcome: 'not reached', violations: [STALLED] })
