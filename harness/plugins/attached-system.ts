@@ -47,7 +47,7 @@ export function attachedSystem(
     ...(reportsStatus && { reportsStatus }),
     ...(called.length > 0 && {
       open: (node, ...rest) => systemAt(node).open(node, ...rest),
-      ready: (node, ...rest) => systemAt(node).ready(node, ...rest),
+      ready: (node, deadlineMs, probe) => systemAt(node).ready(node, deadlineMs, probe),
     }),
     ...(servers !== undefined && { ports: kill === undefined ? [] : ['process'] }),
   }

@@ -3,9 +3,8 @@
  * cut. From Linux 6.15 on, a network namespace can cap that pause.
  */
 import { trialOfEngine } from './engine-trial.ts'
+import type { Sysctls } from './node-container.ts'
 import { CONTAINER_KINDS } from './rights.ts'
-
-export type Sysctls = { readonly [name: string]: string }
 
 /** With the cap, a healed link is silent for at most this long: one pause for a segment, and one for its answer. */
 export const CAPPED_BACK_OFF_MS = 2_000

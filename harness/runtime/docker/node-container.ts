@@ -13,7 +13,6 @@ import { DockerContainerClient } from 'testcontainers/build/container-runtime/cl
 import type { ContainerRights } from '../../contracts/container-system.ts'
 import { messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
-import type { Sysctls } from './back-off.ts'
 import { quickRemoval, traitsOf } from './engine/engine.ts'
 import type { Labels } from './labels.ts'
 import { logConfig } from './logs/container-logs.ts'
@@ -40,6 +39,8 @@ function clientOn(docker: Docker): ContainerRuntimeClient {
   const info = { containerRuntime: { host: 'localhost', hostIps: [] } }
   return { container: new DockerContainerClient(docker), info } as unknown as ContainerRuntimeClient
 }
+
+export type Sysctls = { readonly [name: string]: string }
 
 export class NodeContainer extends GenericContainer {
   readonly #docker: Docker

@@ -68,6 +68,7 @@ export function scriptReport(
   const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
   const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, record.plan, history, true))
   const ofOutage = outage && stepLog(outage.title, outage, record.plan, history, true)
+  const banner = scriptBanner(record, history, underSteps, ofOutage)
   const source =
     sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({
@@ -81,7 +82,7 @@ export function scriptReport(
       ...(record.terms ? [INSIDE_STYLE] : []),
       ...(sources.length === 0 ? [] : [SOURCE_STYLE]),
     ],
-    main: html`${scriptBanner(record, history, underSteps, ofOutage)}${source}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
+    main: html`${banner}${source}${record.terms && termSection(record.terms, history)}${logSection(record, history, logs)}
 ${factSection(record)}
 ${record.sequence === undefined && scriptLogs(record)}
 ${scriptMessages(record, history)}

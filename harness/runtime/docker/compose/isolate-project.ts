@@ -5,8 +5,8 @@
 
 import { posix } from 'node:path'
 import { UsageError } from '../../../core/errors.ts'
-import type { Sysctls } from '../back-off.ts'
 import { FIRST_PORT_LABEL, type Labels, READY_PORT_LABEL } from '../labels.ts'
+import type { Sysctls } from '../node-container.ts'
 import { addressIn } from '../subnets.ts'
 import { addressesInFiles, readdressed } from './addresses.ts'
 import { copyFor, kindOf, type MountCopy, pathOf, privateMount } from './mounts.ts'
