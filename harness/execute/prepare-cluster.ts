@@ -24,7 +24,7 @@ import type { RunProgress } from './waits.ts'
 export { getImages }
 
 /** What the caller means to do with the cluster. */
-export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs'> & {
+export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs' | 'isFromOutside'> & {
   /** The functions that clients will call. */
   readonly functions?: readonly string[]
   /** The queues that must exist before the first fault. */
@@ -62,12 +62,20 @@ export async function prepareCluster<Spec extends ClusterSpec>(
   needs: ClusterNeeds,
   observer: Partial<RunProgress>,
 ): Promise<PreparedCluster<Spec>> {
-  const { functions = [], queues = [], families = [], ports: otherPorts = [], wantsBriefLogs = false, spares } = needs
+  const {
+    functions = [],
+    queues = [],
+    families = [],
+    ports: otherPorts = [],
+    images: earlier,
+    spares,
+    ...manner
+  } = needs
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
   for (const warning of unfitOptionWarnings(system, given)) sayOnce(observer, warning)
   if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
-  const images = needs.images ?? (await getImages(system, given, observer))
+  const images = earlier ?? (await getImages(system, given, observer))
   // Validate the options again, because the first validation did not know which server version the image contains.
   if (images !== undefined && images.version !== given.version)
     checkCombination(system, { ...given, version: images.version, functions })
@@ -84,7 +92,7 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     invariant(system.runtime === 'containers', 'only a real system has servers to start')
     const client = clientFileOf(system, spec)
     const options = { directory, signal, onProgress: onStep, onMessage, images, spares, client }
-    let cluster = await startServers(system, { ...spec, wantsBriefLogs }, options, ports)
+    let cluster = await startServers(system, { ...spec, ...manner }, options, ports)
     try {
       await tryLeader(cluster, onMessage, { signal })
       if (infersLeader(system, spec))

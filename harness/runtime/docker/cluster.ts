@@ -31,6 +31,7 @@ import { LimitWatch } from './limit-watch.ts'
 import { Launchers } from './lines/launchers.ts'
 import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
+import type { Sysctls } from './node-container.ts'
 import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
 import type { Lease } from './reaping/lease.ts'
@@ -70,6 +71,8 @@ export type ClusterOptions = {
    * They run under the launcher only if `lines` is listed.
    */
   readonly ports?: readonly PortName[]
+  /** The kernel settings of each node's network namespace. */
+  readonly sysctls?: Sysctls | undefined
   readonly onProgress?: (text: string) => void
   readonly onWarning?: (line: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
@@ -92,6 +95,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   limits: 1,
   wantsBriefLogs: 1,
   ports: 1,
+  sysctls: 1,
   onProgress: 1,
   onWarning: 1,
   signal: 1,
@@ -120,7 +124,7 @@ export async function startCluster(
   const disks = await disksFor(system, given, engine.docker)
   // Disks and skewed clocks tie a helper to its server.
   const spares = disks === undefined && !given.ports?.some(isClock) ? offered : undefined
-  const shape = JSON.stringify([system.name, given.nodes, isIsolated(system, given.settings)])
+  const shape = JSON.stringify([system.name, given.nodes, isIsolated(system, given.settings), given.sysctls])
   const site = spares?.take(shape) ?? new Site(engine.docker, given.run, spares !== undefined)
   const options = { ...given, run: site.run }
   const administrator = new Administrator()
@@ -248,6 +252,7 @@ async function startNodes(
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
     launchers,
+    sysctls: options.sysctls,
     isIsolated: isIsolated(system, layout.settings),
     images: { server: serverImage(options, node), helper },
   })

@@ -40,6 +40,8 @@ function clientOn(docker: Docker): ContainerRuntimeClient {
   return { container: new DockerContainerClient(docker), info } as unknown as ContainerRuntimeClient
 }
 
+export type Sysctls = { readonly [name: string]: string }
+
 export class NodeContainer extends GenericContainer {
   readonly #docker: Docker
 
@@ -115,6 +117,11 @@ export class NodeContainer extends GenericContainer {
   /** Disables logging, for a container that prints nothing. */
   withoutLog(): this {
     this.hostConfig.LogConfig = { Type: 'none', Config: {} }
+    return this
+  }
+
+  withSysctls(sysctls: Sysctls | undefined): this {
+    if (sysctls !== undefined) this.hostConfig.Sysctls = sysctls
     return this
   }
 

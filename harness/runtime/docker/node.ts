@@ -19,7 +19,7 @@ import { remedyFor } from './engine/engine-errors.ts'
 import { execIn } from './exec.ts'
 import type { Labels } from './labels.ts'
 import type { Launchers } from './lines/launchers.ts'
-import { NodeContainer } from './node-container.ts'
+import { NodeContainer, type Sysctls } from './node-container.ts'
 import { CONTAINER_KINDS } from './rights.ts'
 
 export type DockerNode = NodeAddress & {
@@ -37,6 +37,7 @@ export type NodeSetting = {
   readonly network: string
   /** If set, the nodes have a route only to their own network. */
   readonly isIsolated?: boolean
+  readonly sysctls?: Sysctls | undefined
   readonly nodes: readonly NodeAddress[]
   /** The resource limits of each server. */
   readonly limits: LimitsInForce
@@ -127,6 +128,7 @@ async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<Doc
     .withHostname(node.name)
     .withExtraHosts(setting.nodes.map(({ name, address }) => ({ host: name, ipAddress: address })))
     .withRights(CONTAINER_KINDS.helper)
+    .withSysctls(setting.sysctls)
     .withMounts(gate)
     .withoutLog()
     .start()
