@@ -1,7 +1,7 @@
 /** Cases for the dealing of runs to shards, and for `--jobs`. */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -10,13 +10,12 @@ import { Scheduler } from '../../../harness/suite/scheduler.ts'
 import { planSuite } from '../../../harness/suite/suite-plan.ts'
 import { rounded } from '../../bench/numbers.ts'
 import { withListings } from '../support/left-behind.ts'
-import { ROOT, SHIM } from '../support/ordeal.ts'
+import { SHIM } from '../support/ordeal.ts'
 import { buildImages, recorded } from '../support/records.ts'
 
 export const SIDE_BY_SIDE_CASES = {
   'fair-shards': fairShards,
   'jobs-etcd': etcd,
-  'jobs-example-store': exampleStore,
   'jobs-mishaps': mishaps,
 }
 
@@ -92,17 +91,6 @@ function etcd(out) {
   return bothWays('suite suite.yaml', out, ({ cells }) =>
     cells[0].runs.map(({ seed, verdict }) => `${seed} ${verdict}`),
   )
-}
-
-function exampleStore(out) {
-  cpSync(join(ROOT, 'docs/examples/raft'), out, { recursive: true })
-  execFileSync('go', ['build', '-o', 'server', '.'], {
-    cwd: out,
-    env: { ...process.env, CGO_ENABLED: '0', GOOS: 'linux' },
-  })
-  const verdictsOf = (attempts) =>
-    attempts.map((tries) => tries.at(-1)).map(({ plan, verdict }) => `${plan.scenario}:${plan.form} ${verdict}`)
-  return bothWays('guarantees --system ./store.ts', out, verdictsOf)
 }
 
 const firstChildOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10)

@@ -6,6 +6,7 @@ import { simulateTry } from '../../../harness/execute/directed/simulated-attempt
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
 import { besideBusyLoops } from '../support/busy-loops.ts'
 import { anomalyNames, recorded } from '../support/records.ts'
+import { EXAMPLE_STORE_CASES } from './example-store.ts'
 import { HAND_WRITTEN_CASES } from './hand-written.ts'
 import { MISTAKE_CASES } from './mistakes.ts'
 import { figuresOf, guarantees, STORES, storeArgs, summaryOf, TWO_GUARANTEES } from './stores.ts'
@@ -77,6 +78,7 @@ function droppedJournal(out) {
 
 export const CASES = {
   ...MISTAKE_CASES,
+  ...EXAMPLE_STORE_CASES,
   ...HAND_WRITTEN_CASES,
   ...threeTimes('outside-hashicorp', () => `${TWO_GUARANTEES} ${storeArgs('hashicorp')}`, isClean),
   ...threeTimes('outside-etcd', () => '--system etcd', isConfirmedByLogs),

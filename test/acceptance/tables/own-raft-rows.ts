@@ -28,8 +28,8 @@ export const OWN_RAFT = [
   ['etcd', 'outside-etcd-1 outside-etcd-2', held],
   [
     'all forms on the example store',
-    'jobs-example-store',
-    ([{ one, three }]) => `${n(one.seconds)} s, or ${n(three.seconds)} s with \`--jobs 3\``,
+    'all-forms-*',
+    (runs) => `${span(values(runs, 'seconds'))} s; ${total(runs, 'held')} of ${total(runs, 'attempts')} held`,
   ],
   ['a hand-written Raft without a mistake, on a busy machine', 'correct-hand-written-*', held],
   ['raft-kv, 1 000 seeds', 'outside-raft-kv', held],

@@ -30,7 +30,7 @@ const MAIN_ROWS = [
   'at-random-total',
   'outside-hashicorp-*',
   'outside-etcd-1',
-  'jobs-example-store',
+  'all-forms-*',
   'explore-10000-seeds',
   'bugs-searched',
   'bugs-unseen',
