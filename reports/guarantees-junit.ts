@@ -32,11 +32,11 @@ export function guaranteesJunit(
 }
 
 /** A miss that is retried or optional is reported as skipped, so that it does not fail a build that collects every junit.xml. */
-export function tryJunit(record: ScriptRecord): string {
+export function tryJunit(record: ScriptRecord, hasLaterTry = isRetried(record, record.plan.attempt)): string {
   const { plan } = record
   const only = caseOf(formOf(plan, [[{ record, folder: '.' }]]))
   const isExcused = isMissExcused(record) && record.verdict === 'unknown' && !hasServerFinding(record)
-  const result = isExcused || isRetried(record, plan.attempt) ? 'skipped' : only.result
+  const result = isExcused || hasLaterTry ? 'skipped' : only.result
   return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
 }
 

@@ -70,6 +70,11 @@ export function writeReports(
   )
 }
 
+/** Writes the JUnit file of a try again, once it is known that another try has followed it. */
+export function writeJunitOfEarlierTry(directory: string, record: ScriptRecord): readonly FailedReport[] {
+  return written(directory, 'junit.xml', () => tryJunit(record, true))
+}
+
 /**
  * Writes the record, the JUnit file and the page of an attempt of a directed scenario, and returns the reports that could not be
  * written. `command` has the words that start ordeal in the user's shell.

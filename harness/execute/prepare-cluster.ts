@@ -9,10 +9,10 @@ import { invariant } from '../core/errors.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { clientFileOf } from '../plugins/vendor-config.ts'
 import type { ClusterImages } from '../runtime/docker/images/cluster-images.ts'
+import type { SpareSite } from '../runtime/docker/spare-site.ts'
 import { withInferredLeader } from '../runtime/leader/inferred-leader.ts'
 import { tryLeader } from '../runtime/leader/try-leader.ts'
-import type { SpareSites } from '../runtime/spare-sites.ts'
-import { type ClusterSpec, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
+import { type ClusterSpec, getHelperImage, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
 import { checkCombination } from '../scenario/check-scenario.ts'
 import { type Refusals, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
 import { unfitOptionWarnings } from '../scenario/unfit-options.ts'
@@ -35,7 +35,7 @@ export type ClusterNeeds = Pick<ClusterSpec, 'wantsBriefLogs' | 'isFromOutside'>
   /** The images, if the caller has got them for an earlier cluster. */
   readonly images?: ClusterImages | undefined
   /** If given, the cluster takes its network and helpers from here, and leaves them for the next one. */
-  readonly spares?: SpareSites | undefined
+  readonly spare?: SpareSite | undefined
 }
 
 export type PreparedCluster<Spec> = {
@@ -68,13 +68,15 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     families = [],
     ports: otherPorts = [],
     images: earlier,
-    spares,
+    spare,
     ...manner
   } = needs
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
   for (const warning of unfitOptionWarnings(system, given)) sayOnce(observer, warning)
   if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
+  // Each process must find out for itself whether it has to use an older helper image.
+  if (earlier !== undefined) await getHelperImage(observer)
   const images = earlier ?? (await getImages(system, given, observer))
   // Validate the options again, because the first validation did not know which server version the image contains.
   if (images !== undefined && images.version !== given.version)
@@ -91,7 +93,7 @@ export async function prepareCluster<Spec extends ClusterSpec>(
   async function start(directory: string, ports: readonly PortName[] = needed): Promise<AsyncCluster> {
     invariant(system.runtime === 'containers', 'only a real system has servers to start')
     const client = clientFileOf(system, spec)
-    const options = { directory, signal, onProgress: onStep, onMessage, images, spares, client }
+    const options = { directory, signal, onProgress: onStep, onMessage, images, spare, client }
     let cluster = await startServers(system, { ...spec, ...manner }, options, ports)
     try {
       await tryLeader(cluster, onMessage, { signal })

@@ -21,13 +21,13 @@ import { CAPPED_BACK_OFF_MS, tryBackOffCap } from './docker/back-off.ts'
 import type { ClusterOptions } from './docker/cluster.ts'
 import type { ClusterImages, ImageChoices } from './docker/images/cluster-images.ts'
 import type { ImageObserver } from './docker/images/image-progress.ts'
+import type { SpareSite } from './docker/spare-site.ts'
 import { addressRange } from './docker/subnets.ts'
 import { sealLog } from './host/log-secrets.ts'
 import { acceptingFollowers } from './leader/refusing-followers.ts'
 import { readyLimitMs } from './readiness.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
-import type { SpareSites } from './spare-sites.ts'
 
 type RuntimeOptions = {
   /** The run's folder. The containers are named after it, together with the process id and a random suffix. */
@@ -39,7 +39,7 @@ type RuntimeOptions = {
   /** The result of `getImages` for the same system and scenario. */
   readonly images: ClusterImages | undefined
   readonly client?: ClientFile | undefined
-  readonly spares?: SpareSites | undefined
+  readonly spare?: SpareSite | undefined
 }
 
 /** The parts of a scenario that determine how its real cluster is started. */
@@ -196,7 +196,7 @@ async function startOrAttach(
   try {
     const sizes = { nodes, ...(limits && { limits }), ...(wantsBriefLogs && { wantsBriefLogs }) }
     const wanted = { ...common, ...sizes, ...chosen, ports, sysctls, onWarning: onMessage }
-    return await docker.startCluster(system, wanted, options.spares)
+    return await docker.startCluster(system, wanted, options.spare)
   } catch (error) {
     if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
     const hint = `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`

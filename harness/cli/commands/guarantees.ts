@@ -30,7 +30,7 @@ import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
-import { SpareSites } from '../../runtime/spare-sites.ts'
+import { SpareSite } from '../../runtime/docker/spare-site.ts'
 import { allOnAvailableVersion } from '../../scenario/choose-version.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
@@ -141,11 +141,11 @@ function jobsOf(
 /** @public A child process of `--jobs` calls this. */
 export async function prepareJob(words: readonly string[], given: GuaranteesOptions) {
   const prepared = await prepareForms(words, given, () => {})
-  const spares = new SpareSites()
+  const spare = new SpareSite()
   return ({ spec, label, ...rest }: AttemptTask, observer: Observer) => {
     const form = prepared.find((each) => each.spec.system === spec.system && formName(each.spec) === formName(spec))
     invariant(form?.system.runtime === 'containers', 'a job prepares the same forms as its parent')
-    return executeAttempt({ ...form, ...rest, system: form.system, spec, spares }, label, given.out, observer)
+    return executeAttempt({ ...form, ...rest, system: form.system, spec, spare }, label, given.out, observer)
   }
 }
 

@@ -34,7 +34,7 @@ import { warnOfUnwritten } from '../write-reports.ts'
 import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
 
 export type RealAttempt = PreparedAttempt &
-  Pick<ClusterNeeds, 'images' | 'spares'> & {
+  Pick<ClusterNeeds, 'images' | 'spare'> & {
     readonly system: ContainerSystem
     /** If set, an attempt that has shared the machine makes no further try, because its caller will repeat it alone. */
     readonly yieldsIfShared?: boolean
@@ -77,11 +77,11 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
 
   // 1. Get the images, make sure that this machine can inject the script's faults, and create the try's folder.
-  const { scenario, system, spec: given, copies, images, spares } = prepared
+  const { scenario, system, spec: given, copies, images, spare } = prepared
   // Scripts use the common faults without declaring them, so request those here: a compose project prepares only requested faults.
   const ports = given.attached === undefined ? [] : CONTAINER_PORTS
   const needs = { functions: functionsOf(system, scenario), families: familiesOf(scenario, given.form), ports }
-  const manner = { images, spares, isFromOutside: hasClosingReads(prepared) }
+  const manner = { images, spare, isFromOutside: hasClosingReads(prepared) }
   const servers = await prepareCluster(system, given, { ...needs, ...manner }, observer)
   const spec = servers.spec
   refuseLacking(scenario, system, spec, servers.refusals)

@@ -1,9 +1,10 @@
 /** Runs forms on real clusters, several at once if there is room, so that the first bug comes first and overload changes no verdict. */
 import { type FormAttempts, formOf, type Tries } from '../../../reports/form-attempts.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
+import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
-import { invariant, messageOf } from '../../core/errors.ts'
+import { EnvironmentError, invariant, messageOf } from '../../core/errors.ts'
 import {
   type AttemptSpec,
   ELECTION_MS,
@@ -16,12 +17,13 @@ import {
 } from '../../core/results/script-record.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import type { ClusterImages } from '../../runtime/docker/images/cluster-images.ts'
+import { SpareSite } from '../../runtime/docker/spare-site.ts'
 import { watchBusyShare } from '../../runtime/host/busy-share.ts'
-import { SpareSites } from '../../runtime/spare-sites.ts'
 import { wasRunning } from '../../scenario/possible-families.ts'
 import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
 import { getImages } from '../prepare-cluster.ts'
+import { warnOfUnwritten } from '../write-reports.ts'
 import { executeAttempt, type RealAttempt } from './container-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import type { SimulatedOptions } from './simulated-attempts.ts'
@@ -44,9 +46,10 @@ export type RealOptions = SimulatedOptions & {
 /** A form whose first attempt has begun. `begun` counts its attempts, and `attempts` has those that have ended. */
 type OpenForm = { readonly form: RealAttempt; readonly attempts: Tries[]; begun: number }
 
-/** An attempt's turn in a job. If it has `missed` its situation beside other jobs, these were its tries, and it now runs alone. */
-type Turn = { readonly open: OpenForm; readonly label: string; readonly missed?: Tries }
-type EndedTurn = { readonly turn: Turn; readonly tries: Tries; readonly wasBusy: boolean }
+/** An attempt's turn in a job. If an `earlier` turn came to nothing beside other jobs, this one runs alone. */
+type Turn = { readonly open: OpenForm; readonly label: string; readonly earlier?: EndedTurn }
+/** A turn that has failed with an `error` has no tries. */
+type EndedTurn = { readonly turn: Turn; readonly tries: Tries; readonly wasBusy: boolean; readonly error?: unknown }
 
 function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined {
   return scenario.forms.find(({ name }) => name === spec.form)
@@ -68,7 +71,7 @@ export class RealForms {
   readonly #running = new Map<Turn, Promise<EndedTurn>>()
   /** The turns that ran beside another one at some time. */
   readonly #shared = new Set<Turn>()
-  readonly #toRunAlone: Turn[] = []
+  readonly #toRepeatAlone: EndedTurn[] = []
   readonly #ended: EndedTurn[] = []
   readonly #checked = new Set<string>()
   readonly #images = new Map<string, ClusterImages | undefined>()
@@ -77,6 +80,7 @@ export class RealForms {
   #hasMoreRoom = Promise.withResolvers<undefined>()
   #latest: OpenForm | undefined
   #isStopped = false
+  #firstError: unknown
 
   /** The forms are taken out of `waiting` as they begin, and the caller may take out others meanwhile. */
   constructor(waiting: Set<PreparedAttempt>, options: RealOptions, observer: Observer) {
@@ -85,21 +89,22 @@ export class RealForms {
     this.#observer = observer
   }
 
-  /** Yields each form when its last attempt has ended. */
+  /** Yields each form when its last attempt has ended. After an error, the other jobs finish first, so that their findings count. */
   async *run(): AsyncGenerator<FormResult> {
-    const spares = new SpareSites()
+    const spare = new SpareSite()
     try {
       for (;;) {
         for (let turn = await this.#nextTurn(); turn !== undefined; turn = await this.#nextTurn())
-          this.#begin(turn, spares)
+          this.#begin(turn, spare)
         if (this.#running.size === 0) break
         const ended = await Promise.race([...this.#running.values(), this.#hasMoreRoom.promise])
         if (ended === undefined) this.#hasMoreRoom = Promise.withResolvers()
         else yield* this.#end(ended)
       }
-      for (const { open, missed = [] } of this.#toRunAlone) yield* this.#conclude(open, missed)
+      for (const ended of this.#toRepeatAlone) yield* this.#conclude(ended)
+      if (this.#firstError !== undefined) throw this.#firstError
     } finally {
-      await spares.close().catch((error: unknown) => this.#observer.onMessage?.(`not removed: ${messageOf(error)}`))
+      await spare.close().catch((error: unknown) => this.#observer.onMessage?.(`not removed: ${messageOf(error)}`))
     }
   }
 
@@ -109,7 +114,7 @@ export class RealForms {
     const unfinished = this.#latest && this.#latest.begun < repeat ? this.#latest : undefined
     const waiting = [...this.#waiting]
     const next = unfinished?.form ?? waiting.find((form) => traitsOf(form)?.runsEarly) ?? waiting[0]
-    if (next === undefined) return this.#running.size === 0 ? this.#toRunAlone.shift() : undefined
+    if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
     if (!this.#hasRoomFor(next)) return undefined
     const open = unfinished ?? (await this.#open(next))
     this.#latest = open
@@ -117,11 +122,19 @@ export class RealForms {
     return { open, label: `${formName(next.spec)}${repeat === 1 ? '' : ` ${open.begun}/${repeat}`}` }
   }
 
+  #nextAlone(): Turn | undefined {
+    const earlier = this.#running.size === 0 ? this.#toRepeatAlone.shift() : undefined
+    if (earlier === undefined) return undefined
+    this.#observer.onMessage?.(`${earlier.turn.label} came to no result beside other jobs, so it now runs alone`)
+    return { ...earlier.turn, earlier }
+  }
+
   #hasRoomFor(next: PreparedAttempt): boolean {
+    if (this.#running.keys().some(({ earlier }) => earlier !== undefined)) return false
     const forms = [next, ...this.#running.keys().map(({ open }) => open.form)]
-    // An optional form gives up after few tries, so it first tries its luck beside the others.
+    // An optional form may be out of reach anyway, so the others do not wait for its first try.
     const jobsOf = (form: PreparedAttempt) =>
-      runsAlone(form) && !traitsOf(form)?.isOptional ? 1 : (this.#options.jobs ?? this.#room.get(form.spec.system) ?? 1)
+      runsAlone(form) && !form.spec.isOptional ? 1 : (this.#options.jobs ?? this.#room.get(form.spec.system) ?? 1)
     return forms.every((form) => forms.length <= jobsOf(form))
   }
 
@@ -133,30 +146,30 @@ export class RealForms {
       this.#checked.add(system.name)
       await checkWithoutServer(system, spec.settings, scenario.functions)
     }
-    // All forms test the same build, even if the user compiles another one meanwhile.
+    // The forms share one build of the user's Dockerfile, even if the user compiles another one meanwhile.
     const key = JSON.stringify([spec.system, spec.version, spec.image, spec.settings])
     if (!this.#images.has(key)) this.#images.set(key, await getImages(system, spec, this.#observer))
     return { form: { ...next, system, images: this.#images.get(key) }, attempts: [], begun: 0 }
   }
 
-  #begin(turn: Turn, spares: SpareSites): void {
+  #begin(turn: Turn, spare: SpareSite): void {
     const { out, attemptInJob } = this.#options
     const { form } = turn.open
     const ofSystem = this.#ended.filter(({ turn }) => turn.open.form.spec.system === form.spec.system)
     const attempt: RealAttempt = {
       ...form,
-      spec: { ...form.spec, ...learntFrom(ofSystem) },
-      ...(turn.missed ? { triesBefore: turn.missed.length } : { yieldsIfShared: attemptInJob !== undefined }),
-      ...(attemptInJob === undefined && { spares }),
+      spec: { ...form.spec, ...stallsIn(ofSystem), ...(turn.earlier === undefined && electionIn(ofSystem)) },
+      ...(turn.earlier ? { triesBefore: turn.earlier.tries.length } : { yieldsIfShared: attemptInJob !== undefined }),
+      ...(attemptInJob === undefined && { spare }),
     }
     const observer = { ...this.#observer, onStarted: (prefix: string) => void this.#weigh(form, prefix) }
     const busyShare = watchBusyShare()
-    const ended = (attemptInJob ?? executeAttempt)(attempt, turn.label, out, observer).then((tries) => ({
-      turn,
-      tries,
-      wasBusy: busyShare() > BUSY_SHARE,
-    }))
-    ended.catch(() => {}) // The race in `run` rethrows the error.
+    const ended = (attemptInJob ?? executeAttempt)(attempt, turn.label, out, observer)
+      .then(
+        (tries) => ({ tries }),
+        (error: unknown) => ({ tries: [], error }),
+      )
+      .then((outcome) => ({ ...outcome, turn, wasBusy: busyShare() > BUSY_SHARE }))
     this.#running.set(turn, ended)
     if (this.#running.size > 1) for (const each of this.#running.keys()) this.#shared.add(each)
   }
@@ -175,17 +188,25 @@ export class RealForms {
   }
 
   *#end(ended: EndedTurn): Generator<FormResult> {
-    const { turn, tries } = ended
-    this.#running.delete(turn)
+    if (ended.error !== undefined && this.#observer.signal?.aborted) throw ended.error
+    this.#running.delete(ended.turn)
     this.#ended.push(ended)
-    if (this.#shared.has(turn) && mayOweMissToLoad(ended)) {
-      this.#observer.onMessage?.(`${turn.label} missed its situation beside other jobs, so it will run again alone`)
-      this.#toRunAlone.push({ ...turn, missed: tries })
-    } else yield* this.#conclude(turn.open, [...(turn.missed ?? []), ...tries])
+    if (this.#shared.has(ended.turn) && mayBeDueToLoad(ended)) this.#toRepeatAlone.push(ended)
+    else yield* this.#conclude(ended)
   }
 
-  *#conclude({ form, attempts, begun }: OpenForm, tries: Tries): Generator<FormResult> {
+  *#conclude({ turn, tries: last, error }: EndedTurn): Generator<FormResult> {
     const { repeat, stopOnViolation } = this.#options
+    const { form, attempts, begun } = turn.open
+    if (error !== undefined) {
+      this.#firstError ??= error
+      this.#isStopped = true
+      return
+    }
+    const tries = [...(turn.earlier?.tries ?? []), ...last]
+    // A try's own file would otherwise fail a build that collects every junit.xml.
+    for (const { folder, record } of turn.earlier === undefined ? [] : tries.slice(0, -1))
+      warnOfUnwritten(folder, writeJunitOfEarlierTry(folder, record), this.#observer)
     attempts.push(tries)
     if (stopOnViolation && tries.at(-1)?.record.verdict === 'invalid') this.#isStopped = true
     if (attempts.length === begun && (begun === repeat || this.#isStopped))
@@ -194,20 +215,33 @@ export class RealForms {
 }
 
 /** A script that expects nothing of another try, as on a store that never reaches its situation, gets one only after a busy time. */
-function mayOweMissToLoad({ tries, wasBusy }: EndedTurn): boolean {
+function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
+  if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record
-  if (record?.verdict !== 'unknown' || hasServerFinding(record) || record.isHopeless) return false
+  if (record?.verdict !== 'unknown' || hasServerFinding(record)) return false
   if (record.stall !== undefined) return record.stall.status === 'doubted'
-  return wasBusy || isRetried(record, tries.length)
+  return wasBusy || runsAlone(turn.open.form) || isRetried(record, tries.length)
 }
 
-/** Returns what later attempts need not wait for or measure again. */
-function learntFrom(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'earlierStalls' | 'electionMs'> {
-  const recordsOf = (turns: readonly EndedTurn[]) => turns.flatMap(({ tries }) => tries.map(({ record }) => record))
+/** An error, a stall or the lack of a leader may end every later form too, so no other begins until that is settled. */
+function mayBefallAll({ tries, error }: EndedTurn): boolean {
+  return error !== undefined || tries.some(({ record }) => record.stall !== undefined || record.isHopeless)
+}
+
+function recordsOf(ended: readonly EndedTurn[]): readonly ScriptRecord[] {
+  return ended.flatMap(({ tries }) => tries.map(({ record }) => record))
+}
+
+function stallsIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'earlierStalls'> {
   const hasWaitedOut = (name: StallName, { stall, violations }: ScriptRecord) =>
     name === STALLED ? stall?.status === 'found' && stall.sign !== 'exit' : violations?.includes(name)
   const earlierStalls = STALL_NAMES.filter((name) => recordsOf(ended).some((record) => hasWaitedOut(name, record)))
+  return earlierStalls.length === 0 ? {} : { earlierStalls }
+}
+
+/** An election that was timed on a busy machine seems longer than it is. */
+function electionIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'electionMs'> {
   const calm = recordsOf(ended.filter(({ wasBusy }) => !wasBusy))
   const [electionMs] = calm.flatMap(({ story }) => story?.numbers?.[ELECTION_MS] ?? [])
-  return { ...(earlierStalls.length > 0 && { earlierStalls }), ...(electionMs !== undefined && { electionMs }) }
+  return electionMs === undefined ? {} : { electionMs }
 }

@@ -13,7 +13,6 @@ import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
 import { undoLater } from '../host/cleanup.ts'
 import { askOnce, awaitReady, withSetup } from '../readiness.ts'
-import type { SpareSites } from '../spare-sites.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
 import { type ClusterNetwork, isIsolated, layOutNetwork } from './cluster-network.ts'
@@ -40,6 +39,7 @@ import { findValues } from './search/find-values.ts'
 import { serverProbe } from './server-probe.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
 import { Site } from './site.ts'
+import type { SpareSite } from './spare-site.ts'
 import { systemQuestions } from './system-questions.ts'
 import { isClock, WallClockPort } from './wall-clock/wall-clock-port.ts'
 
@@ -110,31 +110,29 @@ const FEATURES_DEADLINE_MS = 1_000
 /**
  * Starts the nodes in containers, and resolves when every node answers. If that fails, it removes what it created and
  * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, TUNNEL_BROKEN,
- * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY. If spare sites are `offered`, the cluster stands on one, and leaves its own there.
+ * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY. With `spare`, the cluster stands on the site that is kept there, and leaves it there.
  */
 export async function startCluster(
   system: ContainerSystem,
   given: ClusterOptions,
-  offered?: SpareSites,
+  spare?: SpareSite,
 ): Promise<AsyncCluster> {
   refuseUnknown('startCluster()', given, OPTIONS)
   requireRunName(given.run)
   const engine = await connectEngine()
   const image = await requireImages(engine, given, linksTag())
   const disks = await disksFor(system, given, engine.docker)
-  // Disks and skewed clocks tie a helper to its server.
-  const spares = disks === undefined && !given.ports?.some(isClock) ? offered : undefined
-  const shape = JSON.stringify([system.name, given.nodes, isIsolated(system, given.settings), given.sysctls])
-  const site = spares?.take(shape) ?? new Site(engine.docker, given.run, spares !== undefined)
+  const shape = spare && disks === undefined ? shapeOf(system, given) : undefined
+  const site = (await spare?.take(shape)) ?? new Site(engine.docker, given.run, shape !== undefined)
   const options = { ...given, run: site.run }
   const administrator = new Administrator()
   const started = Promise.withResolvers<void>()
   const stopping = new AbortController()
   const parts: Parts = { disks, stopped: stopping.signal }
   const keepSite = async (): Promise<boolean> => {
-    if (spares === undefined || parts.portsOnceReady === undefined || options.signal?.aborted) return false
+    if (shape === undefined || parts.portsOnceReady === undefined || options.signal?.aborted) return false
     await parts.portsOnceReady.close()
-    return spares.keep(shape, site)
+    return (await spare?.keep(shape, site)) === true
   }
   // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
   const stop = undoLater(async () => {
@@ -146,7 +144,7 @@ export async function startCluster(
       await Promise.all([parts.network?.proxy?.stop(), administrator.stop()]).finally(() => disks?.close())
     } finally {
       await parts.network?.way.close()
-      if (!(await keepSite())) await site.remove()
+      if (!(await keepSite().catch(() => false))) await site.remove()
     }
   }, leftOf(options))
   try {
@@ -160,6 +158,11 @@ export async function startCluster(
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error
   }
+}
+
+/** Returns what clusters on the same site must agree in. A skewed clock ties a helper to its server, as a disk does, so it has no shape. */
+function shapeOf(system: ContainerSystem, { nodes, settings, sysctls, ports }: ClusterOptions): string | undefined {
+  return ports?.some(isClock) ? undefined : JSON.stringify([system.name, nodes, isIsolated(system, settings), sysctls])
 }
 
 /** What has to be stopped with the cluster. Each part is entered as soon as it exists, since the start may fail at any step. */

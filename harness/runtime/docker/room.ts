@@ -1,6 +1,7 @@
 /** Estimates how many clusters the engine can run side by side, from what one of them has cost by the time that it is ready. */
 import { availableParallelism } from 'node:os'
 import type Docker from 'dockerode'
+import { requireSubnets } from './cluster-network.ts'
 import { connectEngine } from './engine/engine.ts'
 import { RUN_LABEL } from './labels.ts'
 
@@ -32,7 +33,9 @@ export async function roomFor(prefix: string): Promise<number> {
   const total = (part: keyof Cost) => costs.reduce((sum, cost) => sum + cost[part], 0)
   const cost = { cpuSeconds: total('cpuSeconds'), memoryBytes: total('memoryBytes') }
   const capacity = { cores: Math.min(info.NCPU, availableParallelism()), memoryBytes: info.MemTotal }
-  return cost.cpuSeconds > 0 && capacity.cores > 0 ? clustersThatFit(cost, capacity) : 1
+  if (!(cost.cpuSeconds > 0 && capacity.cores > 0)) return 1
+  const otherSubnets = await requireSubnets(docker).catch(() => [])
+  return Math.min(clustersThatFit(cost, capacity), 1 + otherSubnets.length)
 }
 
 async function costOf(container: Docker.Container): Promise<Cost> {

@@ -1,8 +1,10 @@
 /** Measures how busy this machine's processors are. */
-import { cpus } from 'node:os'
+import { availableParallelism, cpus } from 'node:os'
 
 /** Returns a function that gives the share of the processors' time, from 0 to 1, that was in use since this call. */
 export function watchBusyShare(): () => number {
+  // If this process may use only some of the processors, the idle ones are of no help, and the worst is assumed.
+  if (availableParallelism() < cpus().length) return () => 1
   const before = ticks()
   return () => {
     const { busy, all } = ticks()

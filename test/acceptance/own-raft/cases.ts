@@ -22,7 +22,7 @@ const isConfirmedByLogs = (figures) => isClean(figures) && figures.logsAgree > 0
 /** Returns three cases that each run `ordeal guarantees` once. The last case runs beside two busy loops. */
 function threeTimes(name, systemArgs, isMet) {
   const caseOf = (around) => async (out) => {
-    const args = `${systemArgs()} ${FROM_OUTSIDE}`
+    const args = `${systemArgs()} ${FROM_OUTSIDE} --jobs 1`
     const figures = await around(() => guarantees(args, out))
     return { figures, met: isMet(figures) }
   }

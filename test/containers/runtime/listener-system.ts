@@ -66,10 +66,10 @@ export async function optionsOf(nodes: number, run: string = nextRun()): Promise
  * Starts a cluster whose nodes log every datagram. The returned functions send datagrams and read logs independently of
  * the fault injection under test.
  */
-export async function startListeners(nodes: number, system = LISTENER, spares = undefined) {
+export async function startListeners(nodes: number, system = LISTENER, spare = undefined) {
   const { docker } = await connectEngine()
   const given = await optionsOf(nodes)
-  const cluster = await startCluster(system, given, spares)
+  const cluster = await startCluster(system, given, spare)
   const options = { ...given, run: cluster.probe.run }
   const containerOf = (node: string) => docker.getContainer(`ordeal-${options.run}-${node}`)
   return {

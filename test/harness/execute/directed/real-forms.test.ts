@@ -1,10 +1,13 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { beforeEach, expect, it, vi } from 'vitest'
+import { EnvironmentError } from '../../../../harness/core/errors.ts'
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { getImages } from '../../../../harness/execute/prepare-cluster.ts'
 import { clustersThatFit, roomFor } from '../../../../harness/runtime/docker/room.ts'
+import { writeJunitOfEarlierTry } from '../../../../reports/write.ts'
 
+vi.mock('../../../../reports/write.ts', () => ({ writeJunitOfEarlierTry: vi.fn(() => []) }))
 const machine = vi.hoisted(() => ({ busyShare: 0 }))
 vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: vi.fn(async () => ({ image: 'id' })) }))
 vi.mock('../../../../harness/runtime/host/busy-share.ts', () => ({ watchBusyShare: () => () => machine.busyShare }))
@@ -35,7 +38,12 @@ async function ran(forms, options, resultOf = () => HELD) {
     const record = { plan: attempt.spec, timings: {}, facts: [], results: [], story: { moments: [], numbers: {} } }
     return [{ record: { ...record, ...resultOf(seen) }, folder: '.' }]
   }
-  const ended = await Array.fromAsync(runForms(forms, { repeat: 1, attemptInJob, ...options }, {}))
+  const ended = []
+  try {
+    for await (const form of runForms(forms, { repeat: 1, attemptInJob, ...options }, {})) ended.push(form)
+  } catch (error) {
+    return { attempts, ended, error }
+  }
   return { attempts, ended }
 }
 
@@ -83,6 +91,7 @@ it('tries a form again alone and last if it missed beside others, and keeps both
   expect(attempts.at(-1)).toMatchObject({ spec: { form: 'first-read' }, atOnce: 1, triesBefore: 1 })
   expect(ended.at(-1).json[0].map(({ verdict }) => verdict)).toEqual(['unknown', 'valid'])
   expect(ended).toHaveLength(4)
+  expect(writeJunitOfEarlierTry.mock.calls).toMatchObject([['.', { verdict: 'unknown' }]])
 })
 
 it.each([
@@ -115,3 +124,44 @@ it.each([
     expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, timeoutMs])
   },
 )
+
+it('always repeats alone a form that needs the machine to itself', async () => {
+  const { attempts } = await ran(named('late-vote', 'figure-8-backlog'), { jobs: 2 }, () => ({
+    ...MISSED,
+    triesMax: 1,
+  }))
+  expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`).slice(1)).toEqual([
+    'figure-8-backlog 2',
+    'figure-8-backlog 1',
+  ])
+})
+
+const notReady = () => {
+  throw new EnvironmentError('NOT_READY', 'n1 did not answer')
+}
+
+it('forgives an error of the environment that does not recur alone', async () => {
+  const resultOf = ({ spec, atOnce }) => (spec.form === 'first-read' && atOnce > 1 ? notReady() : HELD)
+  const { ended, error } = await ran(FORMS.slice(0, 4), { jobs: 2 }, resultOf)
+  expect([ended.length, error]).toEqual([4, undefined])
+})
+
+it('keeps what the other jobs find if an error recurs alone, and begins no more forms', async () => {
+  const resultOf = ({ spec }) => (spec.form === 'first-read' ? notReady() : { verdict: 'invalid', outcome: 'violated' })
+  const { attempts, ended, error } = await ran(FORMS, { jobs: 3 }, resultOf)
+  expect([attempts.length, ended.length, error.code]).toEqual([4, 2, 'NOT_READY'])
+})
+
+it('does not give up on a store whose leader was missed only on a busy machine', async () => {
+  machine.busyShare = 0.99
+  const hopeless = { ...MISSED, triesMax: 1, isHopeless: true }
+  const resultOf = ({ spec, atOnce }) => (spec.form === 'first-read' && atOnce > 1 ? hopeless : HELD)
+  expect((await ran(FORMS, { jobs: 3 }, resultOf)).ended).toHaveLength(FORMS.length)
+})
+
+it('settles a doubted stall alone before other forms meet it', async () => {
+  const stall = { status: 'found' }
+  const found = { verdict: 'invalid', outcome: 'not reached', stall, violations: ['majority-stalled'] }
+  const resultOf = ({ atOnce }) => (atOnce > 1 ? { ...MISSED, triesMax: 1, stall: { status: 'doubted' } } : found)
+  expect((await ran(FORMS, { jobs: 3 }, resultOf)).attempts.map(({ atOnce }) => atOnce)).toEqual([3, 3, 3, 1, 1, 1])
+})
