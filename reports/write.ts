@@ -19,7 +19,7 @@ import { inStoredOrder, jsonReport } from './json.ts'
 import { junitReport } from './junit.ts'
 import type { LogWindow, RunLog } from './log-window.ts'
 import { type PlanSource, readPlanSources } from './plan-sources.ts'
-import { readNodeLogs, readRunLog, readStepLogs } from './read-node-logs.ts'
+import { readNodeLogs, readOutageLog, readRunLog, readStepLogs } from './read-node-logs.ts'
 import { writeWhole } from './write-whole.ts'
 
 /**
@@ -70,6 +70,11 @@ export function writeReports(
   )
 }
 
+/** Writes the JUnit file of a try again, once it is known that another try has followed it. */
+export function writeJunitOfEarlierTry(directory: string, record: ScriptRecord): readonly FailedReport[] {
+  return written(directory, 'junit.xml', () => tryJunit(record, true))
+}
+
 /**
  * Writes the record, the JUnit file and the page of an attempt of a directed scenario, and returns the reports that could not be
  * written. `command` has the words that start ordeal in the user's shell.
@@ -85,7 +90,13 @@ export function writeScriptReports(
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),
     ...written(directory, 'junit.xml', () => tryJunit(record)),
     ...written(directory, 'report.html', () =>
-      scriptReport(pasteable, history, readStepLogs(directory, record), readPlanSources(directory, record)),
+      scriptReport(
+        pasteable,
+        history,
+        readStepLogs(directory, record),
+        readPlanSources(directory, record),
+        readOutageLog(directory, record, history),
+      ),
     ),
   ]
 }

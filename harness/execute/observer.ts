@@ -10,6 +10,8 @@ export type Observer = {
    * the folder exists.
    */
   readonly onBegun?: (directory: string) => void
+  /** This callback is called when an attempt's cluster is ready. For a system's first cluster, its name begins with `prefix`. */
+  readonly onStarted?: (prefix: string) => void
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void
   /**

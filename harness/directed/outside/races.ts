@@ -4,6 +4,7 @@ import { ANY_CLIENT, NotReached } from '../../contracts/script.ts'
 import type { Step } from '../../contracts/steps.ts'
 import * as steps from '../../contracts/steps.ts'
 import { holdersOf } from '../../core/found-value.ts'
+import { ELECTION_MS } from '../../core/results/script-record.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
 import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
@@ -31,13 +32,20 @@ export function* holds(node: string, marker: number): Step<boolean> {
 
 /** The read comes first, because each write that times out needs a new client. */
 function* serves(store: Store, node: string, deadlineMs: number, readsFirst: boolean): Step<boolean> {
-  return (
-    (!readsFirst || (yield* succeeds(node, read(), deadlineMs))) && (yield* succeeds(node, store.filler(), deadlineMs))
-  )
+  const { writtenKey, writesFirst } = yield { do: 'patience' }
+  if (readsFirst && !writesFirst && !(yield* succeeds(node, read(writtenKey), deadlineMs))) return false
+  return yield* succeeds(node, store.filler(), deadlineMs)
 }
 
-/** Estimates the shortest election timeout in ms. It pauses the leader, because TCP needs long to recover from a cut. */
+/** Returns the shortest election timeout in ms. On real servers, later forms take it from this one's notes. */
 export function* electionTimeout(store: Store): Step<number> {
+  const timeoutMs = store.abilities?.electionMs ?? (yield* measureTimeout(store))
+  if (!store.abilities?.isSimulated) store.tell.number(ELECTION_MS, timeoutMs)
+  return timeoutMs
+}
+
+/** Times a few elections. It pauses the leader, because TCP needs long to recover from a cut. */
+function* measureTimeout(store: Store): Step<number> {
   const samples: number[] = []
   const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
   let readsFirst = true
@@ -86,7 +94,8 @@ export function* growTail(store: Store, leader: string, entries: number, marker:
 
 /** Starts enough clients for a burst, so that none has to start in the middle of a race. */
 export function* warmClients(store: Store, node: string): Step<void> {
-  yield* store.burst(node, read)
+  const { writtenKey } = yield { do: 'patience' }
+  yield* store.burst(node, () => read(writtenKey))
 }
 
 /** Waits until these nodes commit, and returns true if they have the value under each key. */

@@ -8,15 +8,15 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import type { PortName } from '../../contracts/ports.ts'
-import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
+import { messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
 import { undoLater } from '../host/cleanup.ts'
 import { askOnce, awaitReady, withSetup } from '../readiness.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
-import { type ClusterNetwork, isIsolated, makeNetwork } from './cluster-network.ts'
-import { clusterPorts } from './cluster-ports.ts'
+import { type ClusterNetwork, isIsolated, layOutNetwork } from './cluster-network.ts'
+import { type ClusterPorts, clusterPorts } from './cluster-ports.ts'
 import { containerWatch } from './container-watch.ts'
 import { type ClusterDisks, disksFor, requireDataPaths } from './disk/cluster-disks.ts'
 import { DiskPort } from './disk/disk-port.ts'
@@ -26,19 +26,20 @@ import { requireImage } from './images/images.ts'
 import { linksTag } from './images/links-image.ts'
 import { packagesIn } from './images/packages.ts'
 import { allDone } from './in-turn.ts'
-import { clusterLabels, type Labels } from './labels.ts'
 import { LimitWatch } from './limit-watch.ts'
 import { Launchers } from './lines/launchers.ts'
 import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
+import type { Sysctls } from './node-container.ts'
 import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { copyRaftLog, saveRaftLogs } from './raft-logs.ts'
-import { createLease, type Lease } from './reaping/lease.ts'
-import { removeCluster } from './reaping/reaper.ts'
-import { requireRunName } from './run-name.ts'
+import type { Lease } from './reaping/lease.ts'
+import { prefixOf, requireRunName } from './run-name.ts'
 import { findValues } from './search/find-values.ts'
 import { serverProbe } from './server-probe.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
+import { Site } from './site.ts'
+import type { SpareSite } from './spare-site.ts'
 import { systemQuestions } from './system-questions.ts'
 import { isClock, WallClockPort } from './wall-clock/wall-clock-port.ts'
 
@@ -70,6 +71,8 @@ export type ClusterOptions = {
    * They run under the launcher only if `lines` is listed.
    */
   readonly ports?: readonly PortName[]
+  /** The kernel settings of each node's network namespace. */
+  readonly sysctls?: Sysctls | undefined
   readonly onProgress?: (text: string) => void
   readonly onWarning?: (line: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
@@ -92,6 +95,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   limits: 1,
   wantsBriefLogs: 1,
   ports: 1,
+  sysctls: 1,
   onProgress: 1,
   onWarning: 1,
   signal: 1,
@@ -106,63 +110,94 @@ const FEATURES_DEADLINE_MS = 1_000
 /**
  * Starts the nodes in containers, and resolves when every node answers. If that fails, it removes what it created and
  * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, TUNNEL_BROKEN,
- * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY.
+ * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY. With `spare`, the cluster stands on the site that is kept there, and leaves it there.
  */
-export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
-  refuseUnknown('startCluster()', options, OPTIONS)
-  requireRunName(options.run)
+export async function startCluster(
+  system: ContainerSystem,
+  given: ClusterOptions,
+  spare?: SpareSite,
+): Promise<AsyncCluster> {
+  refuseUnknown('startCluster()', given, OPTIONS)
+  requireRunName(given.run)
   const engine = await connectEngine()
-  const helperImage = linksTag()
-  const image = await requireImages(engine, options, helperImage)
-  const disks = await disksFor(system, options, engine.docker)
+  const image = await requireImages(engine, given, linksTag())
+  const disks = await disksFor(system, given, engine.docker)
+  const shape = spare && disks === undefined ? shapeOf(system, given) : undefined
+  const site = (await spare?.take(shape)) ?? new Site(engine.docker, given.run, shape !== undefined)
+  const options = { ...given, run: site.run }
   const administrator = new Administrator()
-  const labels = clusterLabels(options.run)
   const started = Promise.withResolvers<void>()
   const stopping = new AbortController()
-  const stopped = stopping.signal
-  let lease: Lease | undefined
-  let network: ClusterNetwork | undefined
-  let wallClocks: WallClockPort | undefined
-  let limits: LimitWatch | undefined
+  const parts: Parts = { disks, stopped: stopping.signal }
+  const keepSite = async (): Promise<boolean> => {
+    if (shape === undefined || parts.portsOnceReady === undefined || options.signal?.aborted) return false
+    await parts.portsOnceReady.close()
+    return (await spare?.keep(shape, site)) === true
+  }
   // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
   const stop = undoLater(async () => {
     stopping.abort()
     await started.promise
-    limits?.stop()
-    lease?.release()
+    parts.limits?.stop()
     try {
-      await wallClocks?.stop()
-      await Promise.all([network?.proxy?.stop(), administrator.stop()]).finally(() => disks?.close())
+      await parts.wallClocks?.stop()
+      await Promise.all([parts.network?.proxy?.stop(), administrator.stop()]).finally(() => disks?.close())
     } finally {
-      await network?.way.close()
-      await removeWhole(engine, labels)
+      await parts.network?.way.close()
+      if (!(await keepSite().catch(() => false))) await site.remove()
     }
   }, leftOf(options))
-  const make = async (): Promise<Started> => {
-    lease = await createLease(engine.docker, helperImage, labels)
-    const taken = lease.take()
-    // Avoid an unhandled rejection. `taken` is awaited only after `network` is set, so that its failure also closes the network.
-    taken.catch(() => {})
-    const made = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
-    network = made
-    await taken
-    limits = await watchLimits(options, engine, made.layout)
-    const followClock = options.ports?.some(isClock) ? async (node: string) => wallClocks?.follow([node]) : undefined
-    const members = await startNodes(system, options, engine, { labels, disks, followClock }, made.layout, stopped)
-    wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
-    const program = await startClientProgram(engine.docker, options.clientImage, labels, made.way)
-    await made.way.confirm(system.clientPort)
-    return { ...made, ...members, program, wallClocks, disks, lease, limits, stopped }
-  }
   try {
-    const created = await make().finally(started.resolve)
+    const created = await makeParts(system, options, engine, site, parts).finally(started.resolve)
     const cluster = await assembleCluster(system, options, engine, created, image, stop)
     const ready = await whenReady(system, options, created, cluster)
-    return withPatience(await administrator.administer(ready, system, created, options.upgrade), created.nodes)
+    const administered = await administrator.administer(ready, system, created, options.upgrade)
+    parts.portsOnceReady = cluster.ports
+    return withPatience(administered, created.nodes)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
-    throw network?.way.lost.reason ?? disks?.lost.reason ?? error
+    throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error
   }
+}
+
+/** Returns what clusters on the same site must agree in. A skewed clock ties a helper to its server, as a disk does, so it has no shape. */
+function shapeOf(system: ContainerSystem, { nodes, settings, sysctls, ports }: ClusterOptions): string | undefined {
+  return ports?.some(isClock) ? undefined : JSON.stringify([system.name, nodes, isIsolated(system, settings), sysctls])
+}
+
+/** What has to be stopped with the cluster. Each part is entered as soon as it exists, since the start may fail at any step. */
+type Parts = Pick<Started, 'disks' | 'stopped'> & {
+  network?: ClusterNetwork
+  limits?: LimitWatch
+  wallClocks?: WallClockPort | undefined
+  portsOnceReady?: ClusterPorts
+}
+
+async function makeParts(
+  system: ContainerSystem,
+  options: ClusterOptions,
+  engine: Engine,
+  site: Site,
+  parts: Parts,
+): Promise<Started> {
+  const [{ labels }, { disks, stopped }, helperImage] = [site, parts, linksTag()]
+  const { lease, taken } = await site.lease(helperImage)
+  const place = { ...(await site.network(options.onProgress)), labels, helperImage }
+  const network = await layOutNetwork(system, options, engine, place)
+  parts.network = network
+  await taken
+  const limits = await watchLimits(options, engine, network.layout)
+  parts.limits = limits
+  const followClock = options.ports?.some(isClock)
+    ? async (node: string) => parts.wallClocks?.follow([node])
+    : undefined
+  const ofNodes = { labels, disks, followClock, helperOf: site.helper.bind(site) }
+  const members = await startNodes(system, options, engine, ofNodes, network.layout, stopped)
+  const wallClocks = followClock && (await WallClockPort.attach(members.nodes, { image: helperImage, labels }))
+  parts.wallClocks = wallClocks
+  const program = await startClientProgram(engine.docker, options.clientImage, labels, network.way)
+  await network.way.confirm(system.clientPort)
+  return { ...network, ...members, program, wallClocks, disks, lease, limits, stopped }
 }
 
 type Started = ClusterNetwork &
@@ -207,18 +242,20 @@ async function startNodes(
   system: ContainerSystem,
   options: ClusterOptions,
   { docker }: Engine,
-  { labels, disks, followClock }: Pick<NodeSetting, 'labels' | 'disks' | 'followClock'>,
+  ofNodes: Pick<NodeSetting, 'labels' | 'disks' | 'followClock' | 'helperOf'>,
   layout: ClusterLayout,
   stopped: AbortSignal,
 ): Promise<Omit<AdministeredNodes, 'layout'> & Pick<Started, 'launchers'>> {
   const prefix = prefixOf(options)
   const limits = limitsInForce(options.limits)
-  const setting = { docker, prefix, labels, network: prefix, nodes: layout.nodes, limits, disks, followClock }
+  const { labels, disks } = ofNodes
+  const setting = { ...ofNodes, docker, prefix, network: prefix, nodes: layout.nodes, limits }
   const helper = linksTag()
   const launchers = await Launchers.startIfNeeded({ docker, prefix, image: helper, labels, stopped }, options)
   const settingOf = (node: NodeAddress): NodeSetting => ({
     ...setting,
     launchers,
+    sysctls: options.sysctls,
     isIsolated: isIsolated(system, layout.settings),
     images: { server: serverImage(options, node), helper },
   })
@@ -245,15 +282,6 @@ function serverImage({ image, roleImages }: ClusterOptions, { role = '' }: NodeA
   return roleImages?.[role] ?? image
 }
 
-function prefixOf({ run }: ClusterOptions): string {
-  return `ordeal-${run}`
-}
-
-async function removeWhole({ docker }: Engine, labels: Labels): Promise<void> {
-  const { failures } = await removeCluster(docker, labels)
-  if (failures.length > 0) throw new EnvironmentError('NOT_REMOVED', failures.join('; '))
-}
-
 /** Describes what remains if the cluster cannot be removed, and how to remove it. */
 function leftOf(options: ClusterOptions): string {
   return `containers, networks and volumes named ${prefixOf(options)}; remove them with: ordeal clean ${options.run}`
@@ -266,7 +294,7 @@ async function assembleCluster(
   { layout, nodes, way, proxy, wallClocks, disks, launchers, lease, limits, stopped, program }: Started,
   image: string,
   stop: () => Promise<void>,
-): Promise<AsyncCluster> {
+): Promise<AsyncCluster & { readonly ports: ClusterPorts }> {
   const names = nodes.map(({ name }) => name)
   const disk = disks && new DiskPort(names, disks)
   const processes = processPort(nodes, undefined, disks, (node) => disk?.hasTrap(node) === true)

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
 import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
 import { OLD } from '../../../../harness/directed/outside/markers.ts'
@@ -14,6 +14,8 @@ import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.t
 import { formOf } from '../../../../reports/form-attempts.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
 import { attempt, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
+
+vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: async () => {} }))
 
 const FORM = `${SURVIVES}:holders-crash`
 const PAIR = ['n1', 'n3']
@@ -70,8 +72,8 @@ describe('a connected majority that commits no write', () => {
   it.each([
     [undefined, /for 12\d s.* n1 and n3 elected nobody/, ['no-election']],
     [['n3'], /n1 never caught up/, ['follower-left-behind']],
-    [[], /s\. The last answers/, []],
-    [PAIR, /s\. The last answers/, []],
+    [[], /cut off\. The last answers/, []],
+    [PAIR, /cut off\. The last answers/, []],
   ])('has stalled, and new writes in the files of %j give %s', (files, sentence, causes) => {
     const record = stalled({ files })
     expect(record).toMatchObject({ verdict: 'invalid', outcome: 'not reached', violations: [STALLED] })
