@@ -125,7 +125,7 @@ export class RealForms {
   #nextAlone(): Turn | undefined {
     const earlier = this.#running.size === 0 ? this.#toRepeatAlone.shift() : undefined
     if (earlier === undefined) return undefined
-    this.#observer.onMessage?.(`${earlier.turn.label} came to no result beside other jobs, so it now runs alone`)
+    this.#observer.onMessage?.(`${earlier.turn.label} reached no result beside other jobs, so it now runs alone`)
     return { ...earlier.turn, earlier }
   }
 

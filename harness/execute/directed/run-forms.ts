@@ -3,7 +3,7 @@ import { countsOf, type FormAttempts, foundIn, type Tries } from '../../../repor
 import { formName, type LeftOutForm, type ReportedForm } from '../../../reports/guarantee-cases.ts'
 import { whyUntested } from '../../../reports/guarantee-limits.ts'
 import { listed } from '../../core/listed.ts'
-import { accepts, hasServerFinding, isMissExcused, STALLED } from '../../core/results/script-record.ts'
+import { accepts, EXITED, hasServerFinding, isMissExcused, STALLED } from '../../core/results/script-record.ts'
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import type { Observer } from '../observer.ts'
 import { executeAttempt } from './container-attempts.ts'
@@ -121,9 +121,11 @@ function whyNotAfter(
   // A simulated stall costs next to no time, so those forms all run.
   if (next.system.runtime === 'sim' || accepts(next.spec, STALLED)) return undefined
   const stalled = ofSystem.filter(hasStalledInOpening)
-  if (stalled.length < OPENING_STALLS_MAX || foundIn(stalled).verdict !== 'invalid') return undefined
+  const isProved = ofSystem.some(({ shown }) => shown?.record.stall?.status === 'found')
+  if (stalled.length < OPENING_STALLS_MAX || !isProved) return undefined
+  const accepted = accepts(next.spec, EXITED) ? `${STALLED},${EXITED}` : STALLED
   const names = listed(stalled.map(({ plan }) => formName(plan)))
-  return `needs the stall fixed first, which ended ${names} before their first step. To run it anyway, add --accept ${STALLED}`
+  return `needs the stall fixed first, which ended ${names} before their own situation. To run it anyway, give --accept ${accepted}`
 }
 
 /** All forms from outside begin alike, so the others would stall there too. */

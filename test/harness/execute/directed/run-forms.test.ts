@@ -54,10 +54,12 @@ const repeated = { verdict: 'unknown', stall: { status: 'repeated' } }
 const doubted = { verdict: 'unknown', stall: { status: 'doubted' } }
 const accepted = { verdict: 'unknown', stall: { status: 'found' } }
 const afterOpening = { ...repeated, story: { moments: [{ name: 'step-1' }] } }
+const foundLater = { ...found, story: afterOpening.story }
 
 it.each([
   ['a stall and its repetition end the command', [found, repeated], undefined, 2],
   ['a stall after a form has begun does not count', [found, afterOpening, repeated], undefined, 3],
+  ['two repetitions of a later stall end the command', [foundLater, repeated, repeated], undefined, 3],
   ['a stall for which the machine may be to blame does not count', [found, doubted, doubted], undefined, 4],
   ['stalls that the user accepts end nothing', [accepted, repeated], 'majority-stalled', 4],
 ])('of four forms, %s', async (_, results, accept, attempts) => {
