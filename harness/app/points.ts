@@ -3,13 +3,16 @@ import type { ServicePoint } from '../core/results/service.ts'
 import type { Aim } from './gate.ts'
 import type { Position, TracedRequest, Trails } from './trails.ts'
 
-/** Returns the requests that at least half of the inputs have caused, in their usual order. */
+/**
+ * Returns the requests that at least half of the inputs have caused, in their usual order. An instance that polls an outbox makes only
+ * the last requests of the other's inputs, so a late rank counts for more than an early one.
+ */
 function usualRequests({ positions }: Trails, handled: number): readonly Position[] {
   const ranked = [...positions.values()].flatMap((all) => all.map((position, rank) => ({ position, rank })))
   const alike = Map.groupBy(ranked, ({ position: { place, number, follows } }) => `${place} ${number} ${follows}`)
   return [...alike.values()]
     .filter(({ length }) => 2 * length >= Math.max(positions.size, handled))
-    .flatMap((same) => same.sort((a, b) => a.rank - b.rank)[same.length >> 1] ?? [])
+    .flatMap((same) => same.sort((a, b) => a.rank - b.rank)[Math.floor(0.75 * same.length)] ?? [])
     .sort((a, b) => a.rank - b.rank)
     .map(({ position }) => position)
 }

@@ -112,9 +112,21 @@ export class Trails {
 
   /** If most of these finished inputs went through an outbox, returns the fewest requests to a database with which one did. */
   outboxRequests(inputs: readonly number[]): number | undefined {
-    const trails = inputs.map((input) => this.of(input).filter(({ what }) => what === 'passed')).filter(showsOutbox)
+    const passed = inputs.map((input) => this.of(input).filter(({ what }) => what === 'passed'))
+    const trails = passed.filter((events) => this.#showsOutbox(events))
     if (2 * trails.length <= inputs.length) return undefined
     return trails.reduce((fewest, events) => Math.min(fewest, events.filter(namesRow).length), Infinity)
+  }
+
+  /**
+   * An outbox is written before the event is published, and cleared afterwards. The clearing may name the event by an id of its own.
+   * Then a second row shows the outbox, together with a publish that did not follow it at once.
+   */
+  #showsOutbox(events: readonly InputEvent[]): boolean {
+    const [before, after] = aroundPublish(events)
+    const isPolled = this.#timeOf(after[0]) - this.#timeOf(before.at(-1)) >= AT_ONCE_MS
+    const rows = before.filter(namesRow).length
+    return after.some(namesRow) ? rows > 0 : rows > 1 && isPolled
   }
 
   /** Adds a fault or an exit to the trail of each input that the instance may still be working on. `isHolding` says that a hold is in force there. */
@@ -187,11 +199,6 @@ export function namesRow({ place = BROKERS, follows }: InputEvent): boolean {
 function aroundPublish(events: readonly InputEvent[]): readonly [readonly InputEvent[], readonly InputEvent[]] {
   const at = events.findIndex(({ place }) => place === BROKERS)
   return at < 0 ? [[], []] : [events.slice(0, at), events.slice(at)]
-}
-
-/** An outbox is written before the event is published, and cleared afterwards. */
-function showsOutbox(events: readonly InputEvent[]): boolean {
-  return aroundPublish(events).every((part) => part.some(namesRow))
 }
 
 function mayBeResult(place: string, { kind }: ServiceRequest): boolean {

@@ -93,6 +93,23 @@ it.each([
   expect(await ended(options)).toMatchObject({ halves: [], unsettled })
 })
 
+const ID = 123_456_789
+
+function trailsOf(steps) {
+  skipWaits()
+  const trails = new Trails({ has: (each) => each === ID, haveBegun: () => true })
+  trails.noteCall(ID, 'app1', 'requested')
+  for (const step of steps.split(' '))
+    if (step === 'pause') vi.advanceTimersByTime(500)
+    else if (step === 'answer') trails.noteCall(ID, 'app1', 'answered', '201')
+    else
+      trails
+        .tap('app1', step)
+        .trace({ kind: 'outputs' }, Buffer.from(`put ${ID}`))
+        .note('passed')
+  return trails
+}
+
 it.each([
   ['db brokers answer', true],
   ['brokers db answer', true],
@@ -103,17 +120,15 @@ it.each([
   ['brokers answer', false],
   ['db answer', false],
 ])('the steps "%s" show that the handler itself publishes the event: %s', (steps, isAtOnce) => {
-  skipWaits()
-  const id = 123_456_789
-  const trails = new Trails({ has: (each) => each === id, haveBegun: () => true })
-  trails.noteCall(id, 'app1', 'requested')
-  for (const step of steps.split(' '))
-    if (step === 'pause') vi.advanceTimersByTime(500)
-    else if (step === 'answer') trails.noteCall(id, 'app1', 'answered', '201')
-    else
-      trails
-        .tap('app1', step)
-        .trace({ kind: 'outputs' }, Buffer.from(`put ${id}`))
-        .note('passed')
-  expect(trails.isPublishedAtOnce(id)).toBe(isAtOnce)
+  expect(trailsOf(steps).isPublishedAtOnce(ID)).toBe(isAtOnce)
+})
+
+it.each([
+  ['db db answer pause brokers db', 3],
+  ['db db answer pause brokers', 2],
+  ['db db answer brokers', undefined],
+  ['db answer pause brokers', undefined],
+  ['db db answer', undefined],
+])('the steps "%s" show an outbox with this many requests: %s', (steps, requests) => {
+  expect(trailsOf(steps).outboxRequests([ID])).toBe(requests)
 })

@@ -138,3 +138,13 @@ it.each([
     expect(trails.of(FIRST).at(-1).what).toBe(last)
   },
 )
+
+it('lists the publish of a poller last, although the other instance makes most of them', async () => {
+  const { trails, connect } = relay()
+  const database = connect('db')
+  for (let number = 0; number < 10; number++) {
+    await database(number, 'insert #', 'insert #', 'commit')
+    trails.tap(number < 6 ? 'app2' : 'app1', 'brokers').trace({ kind: 'outputs' }, Buffer.from(`${FIRST + number}`))
+  }
+  expect(pointsOf(trails, 5).map(nameOf)).toEqual(['db 1', 'db 2', 'db 2+', 'brokers 1'])
+})
