@@ -114,7 +114,7 @@ export type RoleDefinition = Partial<Pick<SystemDefinition, 'image' | 'start' | 
 }
 
 export type NodeStart = {
-  /** The server's whole command line. The default is the image's command. */
+  /** The server's whole command line, or flags for the image's entry point. The default is the image's command. */
   readonly command?: readonly string[]
   readonly environment?: { readonly [name: string]: string }
   /** The folders whose content survives a kill. */

@@ -148,10 +148,17 @@ async function commandOf(
   { command }: ContainerSpec,
 ): Promise<readonly string[]> {
   const { docker, images, followClock, launchers } = setting
-  if (followClock === undefined && launchers === undefined) return command
-  const own = command.length === 0 ? (await docker.getImage(images.server).inspect()).Config : undefined
-  const gated = [followClock ? `${GATE_FOLDER}/ordeal-gate` : [], own?.Entrypoint ?? [], own?.Cmd ?? command].flat()
+  if (followClock === undefined && launchers === undefined && command.length === 0) return command
+  const gate = followClock ? [`${GATE_FOLDER}/ordeal-gate`] : []
+  const gated = [...gate, ...(await withProgram(docker.getImage(images.server), command))]
   return launchers?.commandOf(name, gated) ?? gated
+}
+
+/** A command that is empty, or begins with a flag, leaves the program to the image. */
+async function withProgram(image: Docker.Image, command: readonly string[]): Promise<readonly string[]> {
+  if (command[0]?.startsWith('-') === false) return command
+  const { Entrypoint, Cmd } = (await image.inspect()).Config
+  return [Entrypoint ?? [], command.length === 0 ? (Cmd ?? []) : command].flat()
 }
 
 async function wipe(setting: NodeSetting, node: NodeAddress, spec: ContainerSpec): Promise<void> {

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { reap } from '../../../harness/runtime/docker/reaping/reaper.ts'
@@ -128,6 +128,15 @@ describeWithEngine('the start of a cluster', () => {
       code: 'NODE_NOT_STARTED',
       message: expect.stringContaining('no-such-program'),
     })
+  })
+
+  it('gives a command that begins with a flag to the image’s entry point', async () => {
+    const { docker } = await connectEngine()
+    const options = await optionsOf(1)
+    const base = await docker.createContainer({ Image: options.image, Entrypoint: ['echo', 'started with'] })
+    const { Id: image } = await base.commit().finally(() => base.remove())
+    onTestFinished(() => docker.getImage(image).remove())
+    await expect(startCluster(withCommand(['-id', '1']), { ...options, image })).rejects.toThrow('started with -id 1')
   })
 
   it('explains how to build a missing ordeal image, or how to pull a third-party one', async () => {
