@@ -24,7 +24,7 @@ export function* awaitMembers(store: Store): Step<void> {
   const { node } = yield* steps.firstToServe(writers, write(JOINED, KEY), PATIENCE_MS)
   const isBlind = (yield* inFiles(store)).length === 0
   const holders = yield* isBlind ? soleHolders(store, inReads, READING_MS) : soleHolders(store, inFiles, JOINING_MS)
-  if (!store.abilities?.hasWeakReads) yield* readBack(store, node)
+  yield* readBack(store, node)
   if (holders.length === 0) return
   // Files and reads may hide what a follower has. A member proves itself if a bare majority with it works.
   const missing = store.without(...holders)
@@ -68,16 +68,29 @@ function* inReads({ members }: Store): Step<NodeNames> {
   return holders
 }
 
-/** With a wrong read request, every write would seem lost. A failed read at the writer proves nothing, since the others may lag. */
+/** With a wrong read request, every write would seem lost, or every wait would be in vain. */
 function* readBack(store: Store, writer: string): Step<void> {
-  for (const beganNs = yield* steps.now(); (yield* msSince(beganNs)) < JOINING_MS; yield* steps.sleep(POLL_MS))
+  let refusal: string | undefined
+  for (const beganNs = yield* steps.now(); (yield* msSince(beganNs)) < JOINING_MS; yield* steps.sleep(POLL_MS)) {
+    refusal = undefined
     for (const node of [writer, ...store.without(writer)]) {
-      const { type, value } = yield* steps.finish(yield* steps.begin(node, read(KEY), ANSWER_MS, ANY_CLIENT))
-      if (type === 'ok' ? steps.plainValue(value) === JOINED : node === writer) return
+      const { type, value, error } = yield* steps.finish(yield* steps.begin(node, read(KEY), ANSWER_MS, ANY_CLIENT))
+      if (type !== 'ok' && node === writer) refusal = error?.message || type
+      // Only the writer must have the value by now, since the others may lag.
+      const mayLag = refusal !== undefined || store.abilities?.hasWeakReads
+      if (type === 'ok' && (mayLag || steps.plainValue(value) === JOINED)) return
     }
-  const seen = `${writer} acknowledged a write of ${JOINED} to the key '${KEY}', and reads succeeded for ${JOINING_MS / 1000} s`
+    // A new leader may have been elected, which serves no read until a client writes.
+    if (refusal !== undefined) yield* steps.firstToServe(store.members, store.filler, PATIENCE_MS)
+  }
+  const within = `for ${JOINING_MS / 1000} s`
+  const reads =
+    refusal === undefined
+      ? `reads succeeded ${within}, but no node returned that value`
+      : `reads of it kept failing ${within} (${writer}: ${refusal})`
+  const seen = `before any fault, ${writer} acknowledged a write of ${JOINED} to the key '${KEY}', and ${reads}`
   const hint = "Check your client's read request, and which answers to a write it counts as acknowledged."
-  throw new UsageError('CLIENT_DOES_NOT_WORK', `before any fault, ${seen}, but no node returned that value`, { hint })
+  throw new UsageError('CLIENT_DOES_NOT_WORK', seen, { hint })
 }
 
 function* showsWrite(nodes: NodeNames): Step<boolean> {

@@ -28,12 +28,17 @@ describe('reading the first write back', () => {
     expect(() => readsOf(() => EMPTY)).toThrow(expect.objectContaining({ code: 'CLIENT_DOES_NOT_WORK', exitCode: 2 }))
   })
 
+  it.each([false, true])('quotes the answer if no read ever succeeds, with weak reads: %s', (weakReads) => {
+    expect(() => readsOf(() => FAILED, { weakReads })).toThrow(/reads of it kept failing for 15 s \(n\d: busy\)/)
+  })
+
   it.each([
     ['is correct', 1, () => undefined, {}],
-    ['fails its reads', 1, () => FAILED, {}],
+    ['fails its reads at first', 5, (nth) => (nth < 5 ? FAILED : undefined), {}],
+    ['fails at the writer, while the others lag', 2, (nth) => (nth === 1 ? FAILED : EMPTY), {}],
     ['shows it late', 7, (nth) => (nth < 7 ? EMPTY : undefined), {}],
     ['shows it at another member', 2, (nth) => (nth === 2 ? { type: 'ok', value: [1, JOINED] } : EMPTY), {}],
-    ['has weak reads', 0, () => EMPTY, { weakReads: true }],
+    ['has weak reads', 1, () => EMPTY, { weakReads: true }],
   ])('lets a store pass that %s, after %i reads', (_, reads, change, options) => {
     expect(readsOf(change, options)).toBe(reads)
   })
