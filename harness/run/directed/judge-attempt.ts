@@ -61,7 +61,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const { scenario, spec, details, evidence } = judged
   const { stopped, triesMax, monitors = [] } = details
   const checks = checksOf(judged)
-  const closing = details.closing?.reads && judgeClosing(details.closing, evidence.history)
+  const closing = details.closing?.reads && judgeClosing(details.closing, evidence.history, spec.weakReads)
   const results = [
     ...failureRows(details.failures ?? []),
     ...(closing ? [closing.result] : []),

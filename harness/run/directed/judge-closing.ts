@@ -25,12 +25,14 @@ import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 
 export type JudgedClosing = {
   readonly result: CheckResult
-  /** The earlier reads that missed a write, which every closing read showed, also at their own node. */
+  /** The earlier reads that missed a write, which every closing read showed. Unless those ended early, one was at the same node. */
   readonly staleReads: readonly number[]
 }
 
-export function judgeClosing(closingReads: ClosingReads, history: History): JudgedClosing {
-  const { reads = [], readsAfterRestart = [] } = closingReads
+export function judgeClosing(closingReads: ClosingReads, history: History, hasWeakReads = false): JudgedClosing {
+  const { reads = [], readsAfterRestart = [], problem } = closingReads
+  // If a node never got to lead, its miss proves no loss while the others have the write. A weak read follows a proof that it had caught up.
+  const speaksForAll = problem !== undefined && !hasWeakReads
   const unserved = unservedIn(closingReads)
   const anomalies: Anomaly[] = []
   const staleReads: number[] = []
@@ -39,7 +41,8 @@ export function judgeClosing(closingReads: ClosingReads, history: History): Judg
     const misses = calls.filter((call) => missedBy(call, calls))
     const lacking = closing.filter((read) => misses.includes(read))
     if (lacking.length === 0) {
-      for (const { node, index } of misses) if (closing.some((read) => read.node === node)) staleReads.push(index)
+      for (const { node, index } of misses)
+        if (closing.some((read) => speaksForAll || read.node === node)) staleReads.push(index)
       continue
     }
     const again = calls.filter(({ index }) => readsAfterRestart.includes(index))

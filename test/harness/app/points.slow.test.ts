@@ -63,7 +63,7 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
       const database = await toyDatabase(out)
       const { appLosses, error } = await underCluster(style, { steps, out, during, rate, database })
       const step = appLosses.steps.find(({ name }) => name === steps)
-      expect(step.causes[0].mistake).toBe(mistake)
+      expect(step.causes[0].mistake, JSON.stringify(step)).toBe(mistake)
       expect(error.replace(/\s+/g, ' ')).toContain(words)
       expect(readFileSync(join(out, 'latest', 'report.html'), 'utf8')).toContain(
         `input ${step.causes[0].inputs[0]}, which`,
