@@ -154,8 +154,9 @@ export function undoOnSignals(
       const nowMs = performance.now()
       if (first === undefined) {
         if (isHandled(signal)) return
-        first = { signal, atMs: nowMs }
         onSignal(signal)
+        // A copy of the signal waits while `onSignal` writes reports, so the time counts from its end.
+        first = { signal, atMs: performance.now() }
         endProcess(exitCodeAfter(signal), onLeft)
       } else if (signal === first.signal && nowMs - first.atMs > SAME_SIGNAL_MS) {
         onLeft(ofThisProcess.left())

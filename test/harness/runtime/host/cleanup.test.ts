@@ -53,15 +53,15 @@ describe('the list of cleanup actions', () => {
 })
 
 describe('a signal', () => {
-  const program = (undo: string) => `
+  const program = (undo: string, onSignal: string) => `
     import { undoLater, undoOnSignals } from ${JSON.stringify(new URL('../../../../harness/runtime/host/cleanup.ts', import.meta.url).href)}
     undoLater(${undo}, 'a cluster')
-    undoOnSignals((signal) => console.log('got', signal), (left) => console.log('left', ...left))
+    undoOnSignals((signal) => { console.log('got', signal); ${onSignal} }, (left) => console.log('left', ...left))
     setInterval(() => {}, 1000)
     console.log('ready')`
 
-  const start = async (undo: string) => {
-    const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', program(undo)])
+  const start = async (undo: string, onSignal = '') => {
+    const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', program(undo, onSignal)])
     onTestFinished(() => void child.kill('SIGKILL'))
     const output: string[] = []
     const printed = (text: string): Promise<void> =>
@@ -75,6 +75,15 @@ describe('a signal', () => {
     await printed('ready')
     return { child, output, printed }
   }
+
+  it('still cleans up if its copy has had to wait while reports were written', async () => {
+    const undo = `() => new Promise((resolve) => setTimeout(resolve, 100))`
+    const copyAndBlock = `process.kill(process.pid, signal); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700)`
+    const { child, output } = await start(undo, copyAndBlock)
+    child.kill('SIGINT')
+    await once(child, 'close')
+    expect(output.join('')).toBe('ready\ngot SIGINT\nleft\n')
+  })
 
   it.each([
     ['SIGINT', 130],
