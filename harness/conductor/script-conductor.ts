@@ -56,7 +56,7 @@ export class ScriptConductor {
   /** The descriptions of all contract breaches by clients, in order. */
   readonly #breaches: string[] = []
   #index = 0
-  /** The last leader that a script was told of. */
+  /** This is the leader that the conductor last named to the script. */
   lastLeader: Pick<ScriptAnswer, 'leader' | 'isInferred'> = {}
 
   constructor(setting: ScriptSetting) {

@@ -33,8 +33,11 @@ export function* awaitMembers(store: Store): Step<void> {
   const isProved = yield* showsWrite(majority)
   yield* store.link(store.members)
   if (isProved) return
-  // Without the files, a late node cannot be told from a stall, which the form itself will report.
-  if (isBlind) return void (yield* soleHolders(store, inReads, JOINING_MS))
+  // If the files show no write, a node that has not joined looks like a stall. So the form gives it more time, and then begins.
+  if (isBlind) {
+    yield* soleHolders(store, inReads, JOINING_MS)
+    return
+  }
   // The cut may have kept a late node from joining, so that node gets as long as a stalled majority would.
   const { commitMs = Infinity } = yield { do: 'patience' }
   if ((yield* soleHolders(store, inFiles, commitMs < Infinity ? commitMs : JOINING_MS)).length === 0) return

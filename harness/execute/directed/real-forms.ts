@@ -46,7 +46,7 @@ export type RealOptions = SimulatedOptions & {
 /** A form whose first attempt has begun. `begun` counts its attempts, and `attempts` has those that have ended. */
 type OpenForm = { readonly form: RealAttempt; readonly attempts: Tries[]; begun: number }
 
-/** An attempt's turn in a job. If an `earlier` turn came to nothing beside other jobs, this one runs alone. */
+/** In a turn, one job works on one attempt. If an `earlier` turn reached no result beside other jobs, this one runs alone. */
 type Turn = { readonly open: OpenForm; readonly label: string; readonly earlier?: EndedTurn }
 /** A turn that has failed with an `error` has no tries. */
 type EndedTurn = { readonly turn: Turn; readonly tries: Tries; readonly wasBusy: boolean; readonly error?: unknown }
@@ -214,7 +214,7 @@ export class RealForms {
   }
 }
 
-/** A script that expects nothing of another try, as on a store that never reaches its situation, gets one only after a busy time. */
+/** Some forms never reach their situation on a correct store. Load is blamed for such a miss only if the machine was busy. */
 function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
   if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record

@@ -18,7 +18,7 @@ const DEAD_LOOKS = 5
 const SLOW_LOOK_NS = 1e9
 /** One hiccup explains no long outage, so the store is excused only if such looks fill this share of it. */
 const OVERLOADED_SHARE = 0.05
-/** Unless the cluster caps it, TCP doubles the pause between its retransmissions up to this. So a healed link may stay silent for as long as it was cut. */
+/** By default, TCP doubles the pause between its retransmissions up to this limit. So a healed link may stay silent for as long as it was cut. */
 const BACK_OFF_MAX_MS = 120_000
 const PATIENCE_MIN_MS = BACK_OFF_MAX_MS + 5_000
 /** An outage of this length may be a stall. Once a stall is proved, no wait needs to be longer. */
@@ -117,7 +117,8 @@ export class StallWatch {
   /** Unless the user has chosen the time, a store that has been slow to come back gets more. */
   patienceMs(name: StallName): number {
     const { recoveryMs } = this.#attempt.spec
-    const [usualMs, { backOffMaxMs = BACK_OFF_MAX_MS }] = [this.#usualMs, this.#runtime.cluster]
+    const usualMs = this.#usualMs
+    const { backOffMaxMs = BACK_OFF_MAX_MS } = this.#runtime.cluster
     const backOffMs = Math.min(backOffMaxMs, Math.max(0, this.#outageFromNs - this.#firstCutNs) / 1e6)
     const fullMs = recoveryMs === undefined ? Math.max(PATIENCE_MIN_MS, usualMs) : recoveryMs + backOffMs
     return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs

@@ -2,10 +2,10 @@
 
 import type { ScriptConductor } from '../../conductor/script-conductor.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
-import { ANSWER_MS, onlyLinks, tryInTurn } from '../../contracts/outside-steps.ts'
+import { ANSWER_MS, onlyLinks, type Served, tryInTurn } from '../../contracts/outside-steps.ts'
 import { ANY_CLIENT, NotReached, type Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
-import { begin, cut, type Finished, finish, now, type Step } from '../../contracts/script-steps.ts'
+import { begin, cut, finish, now, type Step } from '../../contracts/script-steps.ts'
 import type { Op } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { STALLED, type Stall, type StallName } from '../../core/results/script-record.ts'
@@ -19,8 +19,6 @@ export const WRITING_SHARE = 0.25
 const MARKER = 1_592_648_073
 /** A client may give up a little before its deadline. */
 const DEADLINE_SHARE = 0.9
-
-type LastWrite = Finished & { readonly node: string }
 
 export type StallParts = {
   readonly conductor: ScriptConductor
@@ -113,16 +111,16 @@ function* probe(parts: StallParts, majority: readonly string[], name: StallName)
 }
 
 /** Sends each node one write with a long timeout, since all tries may have been too short for a slow store. */
-function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<readonly LastWrite[]> {
+function* writeOnceMore(nodes: readonly string[], write: (node: string) => ClientRequest): Step<readonly Served[]> {
   const open = new Map<string, number>()
   for (const node of nodes) open.set(node, yield* begin(node, write(node), ANSWER_MS, ANY_CLIENT))
-  const ended: LastWrite[] = []
+  const ended: Served[] = []
   for (const [node, operation] of open) ended.push({ node, operation, completion: yield* finish(operation) })
   return ended
 }
 
 /** Clients have their own words for a timeout, so only the time shows that a write ran into its deadline. */
-function isUnanswered({ operation }: LastWrite, ops: readonly Op[]): boolean {
+function isUnanswered({ operation }: Served, ops: readonly Op[]): boolean {
   const [begun, ended] = ops.filter(({ process }) => process === ops[operation]?.process)
   return (ended?.time ?? 0) - (begun?.time ?? 0) >= DEADLINE_SHARE * ANSWER_MS * 1e6
 }

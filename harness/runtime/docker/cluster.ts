@@ -160,7 +160,7 @@ export async function startCluster(
   }
 }
 
-/** Returns what clusters on the same site must agree in. A skewed clock ties a helper to its server, as a disk does, so it has no shape. */
+/** Clusters can share a site if they have the same shape. One with skewed clocks has none, because its helpers are tied to its servers. */
 function shapeOf(system: ContainerSystem, { nodes, settings, sysctls, ports }: ClusterOptions): string | undefined {
   return ports?.some(isClock) ? undefined : JSON.stringify([system.name, nodes, isIsolated(system, settings), sysctls])
 }
@@ -180,7 +180,9 @@ async function makeParts(
   site: Site,
   parts: Parts,
 ): Promise<Started> {
-  const [{ labels }, { disks, stopped }, helperImage] = [site, parts, linksTag()]
+  const { labels } = site
+  const { disks, stopped } = parts
+  const helperImage = linksTag()
   const { lease, taken } = await site.lease(helperImage)
   const place = { ...(await site.network(options.onProgress)), labels, helperImage }
   const network = await layOutNetwork(system, options, engine, place)

@@ -1,6 +1,6 @@
 /**
  * A site is all that a cluster needs besides its servers and their data: the lease, the network and each node's helper. Making
- * and removing it takes about half of a cluster's cost, so a site can be cleared for the next cluster (spare-site.ts).
+ * and removing it takes seconds, so a site can be cleared for the next cluster (spare-site.ts).
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../core/errors.ts'
