@@ -49,10 +49,14 @@ describe('a job', { timeout: 120_000 }, () => {
     const [stopping, urgent] = [new AbortController(), []]
     const runsAtOnce = await run('wait', {
       signal: stopping.signal,
-      onProgress: (text, isUrgent) => isUrgent && urgent.push(text()),
-      onBegun: () => run('pid', {}).then(() => stopping.abort()),
+      onProgress: (text, isUrgent) => {
+        if (!isUrgent) return
+        urgent.push(text())
+        run('pid', {}).then(() => stopping.abort())
+        urgent.push(text())
+      },
     })
-    expect([runsAtOnce, urgent]).toEqual([2, ['waiting for n1 · 1 running']])
+    expect([runsAtOnce, urgent]).toEqual([2, ['waiting for n1', 'waiting for n1 · 2 running']])
   })
 
   it('cleans up by itself and ends when its parent hangs up', async () => {
