@@ -183,7 +183,7 @@ async function startOrAttach(
     // Servers that the `--before` command starts keep writing to its log, so its secrets are hidden only when the cluster stops.
     const log = join(directory, BEFORE_LOG)
     try {
-      const cluster = await attach(system, attached, common, ofContainers, { log, seed, sysctls })
+      const cluster = await attach(system, attached, common, ofContainers, { log, seed, sysctls, spare: options.spare })
       return { ...cluster, stop: () => cluster.stop().finally(() => sealLog(log)) }
     } catch (error) {
       await sealLog(log)
@@ -204,12 +204,15 @@ async function startOrAttach(
   }
 }
 
+type ProjectSetting = Pick<ClusterOptions, 'sysctls'> &
+  Pick<RuntimeOptions, 'spare'> & { readonly log: string; readonly seed: number }
+
 async function attach(
   system: ContainerSystem,
   { compose: file, variables, containers, services, servers = [], kill, start, before: command }: AttachedCluster,
   common: Required<Pick<AttachOptions, 'run' | 'settings' | 'logs' | 'signal' | 'onProgress'>>,
   ofContainers: Pick<AttachOptions, 'ports' | 'port' | 'discover' | 'roles'> & { onWarning(line: string): void },
-  { log, ...ofProject }: { readonly log: string; readonly seed: number } & Pick<ClusterOptions, 'sysctls'>,
+  { log, spare, ...ofProject }: ProjectSetting,
 ): Promise<AsyncCluster> {
   const before = async (): Promise<void> => {
     if (command === undefined) return
@@ -219,7 +222,8 @@ async function attach(
   const options = { ...common, ...ofContainers, containers: containers ?? [], ...(services && { services }) }
   if (file !== undefined) {
     const { startProject } = await import('./docker/compose/compose-project.ts')
-    return await startProject(system, { ...options, ...ofProject, file, ...(variables && { variables }), before })
+    const project = { ...options, ...ofProject, file, ...(variables && { variables }), before }
+    return await startProject(system, project, spare)
   }
   await before()
   if (containers !== undefined)

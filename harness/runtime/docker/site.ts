@@ -4,6 +4,7 @@
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../core/errors.ts'
+import type { ProcessIdentity } from '../host/process-identity.ts'
 import { createNetwork, type EngineNetwork } from './cluster-network.ts'
 import { execIn } from './exec.ts'
 import { allDone } from './in-turn.ts'
@@ -42,17 +43,17 @@ export class Site {
   readonly run: string
   readonly labels: Labels
   readonly #docker: Docker
-  readonly #isReusable: boolean
+  readonly #keepsHelpers: boolean
   readonly #helpers = new Map<string, Helper>()
   #lease: Lease | undefined
   #taken: Promise<void> | undefined
   #network: EngineNetwork | undefined
 
-  constructor(docker: Docker, run: string, isReusable: boolean) {
+  constructor(docker: Docker, run: string, keepsHelpers: boolean, maker?: ProcessIdentity) {
     this.run = run
-    this.labels = clusterLabels(run)
+    this.labels = clusterLabels(run, maker)
     this.#docker = docker
-    this.#isReusable = isReusable
+    this.#keepsHelpers = keepsHelpers
   }
 
   /** Creates the lease before anything else. Its container starts meanwhile, and the caller must await `taken`. */
@@ -74,7 +75,7 @@ export class Site {
     const kept = this.#helpers.get(node)
     if (kept !== undefined) return kept.container
     const container = await start()
-    if (this.#isReusable) this.#helpers.set(node, { container, freshState: await outputOf(container, SHOW) })
+    if (this.#keepsHelpers) this.#helpers.set(node, { container, freshState: await outputOf(container, SHOW) })
     return container
   }
 

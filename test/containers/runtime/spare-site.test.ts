@@ -1,10 +1,16 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { startProject } from '../../../harness/runtime/docker/compose/compose-project.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
 import { findClusters } from '../../../harness/runtime/docker/reaping/found-clusters.ts'
 import { SpareSite } from '../../../harness/runtime/docker/spare-site.ts'
+import { COMPOSE, withCompose } from '../../support/compose-program.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { needs } from '../../support/prerequisites.ts'
 import { describeWithEngine } from '../engine-gate.ts'
-import { LISTENER, startListeners } from './listener-system.ts'
+import { LISTENER, nextRun, optionsOf, startListeners } from './listener-system.ts'
 
 const leftOf = async ({ run }) => findClusters((await connectEngine()).docker, `ordeal.run=${run}`)
 
@@ -39,5 +45,36 @@ describeWithEngine('a cluster that follows another', () => {
     await execIn(first.containerOf('n1'), ['bash', '-c', 'echo 198.18.9.9 elsewhere >> /etc/hosts'])
     await first.cluster.stop()
     expect(await leftOf(first)).toEqual([])
+  })
+
+  it('keeps the image and network of a compose project, but none of its data', needs(COMPOSE), async () => {
+    vi.stubEnv('PATH', withCompose().PATH)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { docker } = await connectEngine()
+    const { run, image } = await optionsOf(1)
+    const folder = temporaryFolder()
+    const file = join(folder, 'compose.json')
+    const command = ['bash', '-c', 'echo start >> /data/starts; exec sleep infinity']
+    const db = { build: '.', entrypoint: command, init: true, volumes: ['data:/data'] }
+    writeFileSync(file, JSON.stringify({ services: { db }, volumes: { data: {} } }))
+    const spare = new SpareSite()
+    onTestFinished(spare.close)
+    const startWithBuild = async (build, name) => {
+      writeFileSync(join(folder, 'Dockerfile'), `FROM ${image}\nENV BUILD=${build}\n`)
+      const options = { run: name, file, containers: ['db'], settings: {}, logs: folder, onWarning() {} }
+      const cluster = await startProject(LISTENER, options, spare)
+      const label = [`ordeal.run=${run}`, 'com.docker.compose.service=db']
+      const [{ Id, Image }] = await docker.listContainers({ filters: { label } })
+      const { stdout } = await execIn(docker.getContainer(Id), ['bash', '-c', 'echo $BUILD $(< /data/starts)'])
+      await cluster.stop()
+      return { tag: Image, seen: stdout.trim() }
+    }
+
+    const first = await startWithBuild('first', run)
+    expect(first.seen).toBe('first start')
+    expect(await startWithBuild('second', nextRun())).toEqual(first)
+    await spare.close()
+    expect(await leftOf({ run })).toEqual([])
+    await expect(docker.getImage(first.tag).inspect()).rejects.toMatchObject({ statusCode: 404 })
   })
 })

@@ -14,20 +14,17 @@ import { nodesWithClients } from '../../../core/roles.ts'
 import { undoLater } from '../../host/cleanup.ts'
 import { type AttachedSystem, type AttachOptions, attachCluster } from '../attached/attach-cluster.ts'
 import type { Owner } from '../attached/attached-parts.ts'
-import { Keeper, REQUESTS_END_MS } from '../attached/keeper.ts'
-import { createNetwork } from '../cluster-network.ts'
+import { REQUESTS_END_MS } from '../attached/keeper.ts'
 import { type ClusterDisks, disksFor } from '../disk/cluster-disks.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
 import { linksTag } from '../images/links-image.ts'
-import { CLUSTER_LABEL, clusterLabels, type Labels, TAGS_LABEL } from '../labels.ts'
 import { Launchers } from '../lines/launchers.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import type { Sysctls } from '../node-container.ts'
-import { createLease, type Lease } from '../reaping/lease.ts'
-import { removeCluster } from '../reaping/reaper.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { requireRunName } from '../run-name.ts'
 import { runOnce } from '../run-once.ts'
+import type { SpareSite } from '../spare-site.ts'
 import { runningCopies } from './addresses.ts'
 import { overrideWarnings, readComposeFile, withSecrets } from './compose-file.ts'
 import { runCompose } from './compose-program.ts'
@@ -40,6 +37,7 @@ import { type ComposeConfig, mayKeepData, membersOf } from './project-config.ts'
 import { moveOntoDisks } from './project-disks.ts'
 import { withAllowedImages } from './project-images.ts'
 import { commandsOf, withLaunchers } from './project-launchers.ts'
+import { ProjectSite } from './project-site.ts'
 import { type Created, startServices } from './start-services.ts'
 
 /** `containers` lists the nodes of the run. The compose file must still define each of them. */
@@ -56,6 +54,13 @@ export type ProjectOptions = Omit<AttachOptions, 'owner'> & {
 }
 
 type StartedProject = Pick<Owner, 'labels' | 'lost' | 'lines'>
+
+/** What a project stands on. `keep` resolves with true if it has kept the site for the next project. */
+type Ground = {
+  readonly site: ProjectSite
+  readonly disks: ClusterDisks | undefined
+  readonly keep: () => Promise<boolean>
+}
 
 const OUTPUT_LINES = 20
 /** This script tries the address $0 and the port $1 for two seconds, because a container for each try would be costly. */
@@ -76,9 +81,14 @@ const ADVICE = [
 
 /**
  * Resolves when every service is ready. It removes the project before it throws UsageError COMPOSE_FILE,
- * EnvironmentError NO_COMPOSE or COMPOSE_FAILED, or an error of `attachCluster`.
+ * EnvironmentError NO_COMPOSE or COMPOSE_FAILED, or an error of `attachCluster`. With `spare`, the project stands on the
+ * site that is kept there, and leaves it there.
  */
-export async function startProject(system: AttachedSystem & Placed, options: ProjectOptions): Promise<AsyncCluster> {
+export async function startProject(
+  system: AttachedSystem & Placed,
+  options: ProjectOptions,
+  spare?: SpareSite,
+): Promise<AsyncCluster> {
   const { file, variables, seed = 0, sysctls: _, onWarning, before, ...attaching } = options
   requireRunName(options.run)
   const [engine, whole] = await Promise.all([connectEngine(), readComposeFile(file, variables)])
@@ -87,14 +97,19 @@ export async function startProject(system: AttachedSystem & Placed, options: Pro
   for (const sentence of leftOut) onWarning(`warning: ${sentence}`)
   const standIn = standInOf(config)
   const disks = await disksFor(system, options, engine.docker)
-  const project = new Project(engine, withStandIn(config, seed), options, disks)
+  const services = withStandIn(config, seed)
+  const shape = disks === undefined ? JSON.stringify([resolve(file), services]) : undefined
+  const kept = await spare?.take(shape)
+  const site = kept instanceof ProjectSite ? kept : new ProjectSite(engine.docker, options.run)
+  const keep = async () => shape !== undefined && (await spare?.keep(shape, site)) === true
+  const project = new Project(engine, services, options, { site, disks, keep })
   try {
     const started = await project.start()
     await before?.()
     const containers = options.containers.map((node) => containerOf(project.name, node))
     const owner = { ...started, disks, nodes: options.containers }
     const cluster = await project.follow(
-      await attachCluster(system, { ...attaching, containers, owner, signal: project.signal }),
+      await attachCluster(system, { ...attaching, run: site.run, containers, owner, signal: project.signal }),
     )
     return {
       ...cluster,
@@ -128,29 +143,29 @@ class Project {
   readonly #config: ComposeConfig
   readonly #options: ProjectOptions
   readonly #disks: ClusterDisks | undefined
-  readonly #keeper = Keeper.start()
-  readonly #labels: Labels
+  readonly #site: ProjectSite
+  readonly #keep: Ground['keep']
   readonly #stopping = new AbortController()
   readonly #died = new AbortController()
   readonly #attached = new AbortController()
   #starting: Promise<unknown> = Promise.resolve()
-  #lease: Lease | undefined
   #created: readonly Created[] = []
   #wasInterrupted = false
 
-  constructor(engine: Engine, config: ComposeConfig, options: ProjectOptions, disks: ClusterDisks | undefined) {
+  constructor(engine: Engine, config: ComposeConfig, options: ProjectOptions, { site, disks, keep }: Ground) {
     this.#engine = engine
     this.#config = config
     this.#options = options
     this.#disks = disks
-    this.#labels = clusterLabels(options.run, this.#keeper.identity)
-    this.name = `ordeal-${this.#labels[CLUSTER_LABEL]?.replace('-', '').slice(0, 12)}`
+    this.#site = site
+    this.#keep = keep
+    this.name = site.name
     this.signal = AbortSignal.any([this.#stopping.signal, this.#died.signal, options.signal ?? []].flat())
     this.stop = undoLater(() => this.#remove(), this.left)
   }
 
   get left(): string {
-    return `the compose project ${this.name}; remove it with: ordeal clean ${this.#options.run}`
+    return `the compose project ${this.name}; remove it with: ordeal clean ${this.#site.run}`
   }
 
   start(): Promise<StartedProject> {
@@ -222,17 +237,12 @@ class Project {
   }
 
   async #start(): Promise<StartedProject> {
-    const [{ docker }, labels, name] = [this.#engine, this.#labels, this.name]
+    const { docker } = this.#engine
+    const { labels, name } = this.#site
     const { file, onProgress, onWarning } = this.#options
     const helperImage = linksTag()
-    const lease = await createLease(docker, helperImage, labels)
-    this.#lease = lease
-    const tags = [...new Set(builtImages(this.#config, name).values())].join()
-    await Promise.all([
-      this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false }),
-      lease.take(),
-    ])
-    const { subnet } = await createNetwork(docker, name, { ...labels, [TAGS_LABEL]: tags }, 'internal')
+    const tags = [...new Set(builtImages(this.#config, name).values())]
+    const { lease, subnet } = await this.#site.open(helperImage, tags)
     const copies = await makeCopies(docker, copiesOf(this.#config), { name, labels, image: helperImage })
     const isolated = isolateProject(this.#config, { name, subnet, labels, copies, sysctls: this.#options.sysctls })
     const { builds, warnings } = isolated
@@ -244,7 +254,9 @@ class Project {
         'warning: no service has a volume, so disk faults are refused after the build unless an image declares a VOLUME',
       )
     const config = await withAllowedImages(docker, isolated, { onMessage: onWarning, signal: this.signal })
-    if (builds.length > 0) await this.#compose(config, `build the images of ${file}`, ['build', ...builds])
+    if (builds.length > 0 && !this.#site.hasImages)
+      await this.#compose(config, `build the images of ${file}`, ['build', ...builds])
+    this.#site.hasImages = true
     const place = { docker, prefix: name, image: helperImage, labels, stopped: this.#stopping.signal }
     const launchers = await Launchers.startIfNeeded(place, this.#options)
     await this.#create(config, launchers)
@@ -274,7 +286,7 @@ class Project {
     await create(config)
     if (this.#disks === undefined && launchers === undefined) return
     const [{ docker }, members] = [this.#engine, membersOf(this.#config)]
-    const project = { docker, name: this.name, labels: this.#labels, members, onWarning }
+    const project = { docker, name: this.name, labels: this.#site.labels, members, onWarning }
     const commands = launchers && (await commandsOf(docker, this.name, members))
     const moved = this.#disks === undefined ? config : await moveOntoDisks(this.#disks, config, project)
     await create(launchers && commands ? withLaunchers(moved, commands, launchers) : moved)
@@ -293,7 +305,7 @@ class Project {
   async #takesConnections({ server }: Created, address: string, port: number): Promise<boolean> {
     const { exitCode } = await runOnce(this.#engine.docker, {
       image: linksTag(),
-      labels: this.#labels,
+      labels: this.#site.labels,
       command: ['bash', '-c', CONNECT, address, String(port)],
       rights: CONTAINER_KINDS.attachedHelper,
       place: { NetworkMode: `container:${server.id}` },
@@ -331,10 +343,9 @@ class Project {
     if (this.#options.signal?.aborted && !this.#attached.signal.aborted)
       await this.saveLogs(this.#options.logs).catch(() => {})
     if (this.#wasInterrupted) await later(REQUESTS_END_MS)
-    this.#lease?.release()
     await this.#disks?.close()
-    const { failures } = await removeCluster(this.#engine.docker, this.#labels)
-    if (failures.length > 0) throw new EnvironmentError('NOT_REMOVED', failures.join('; '))
-    await this.#keeper.end()
+    const mayKeep = this.#attached.signal.aborted && !this.#wasInterrupted && !this.#options.signal?.aborted
+    const isKept = mayKeep && (await this.#keep().catch(() => false))
+    if (!isKept) await this.#site.remove()
   }
 }
