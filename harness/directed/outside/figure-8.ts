@@ -17,6 +17,8 @@ const TAIL_ENTRIES = 140
 const BACKLOG = 3 * TAIL_ENTRIES
 const [RIVAL, END_OF_BACKLOG] = [TAIL - 1, TAIL - 2]
 const ELECTION_MS = 30_000
+const DELAYED_MS_MIN = 10_000
+const DELAYED_TIMEOUTS = 20
 const ASK_MS = 300
 const FACT = 'old-entry-is-not-committed'
 const POLL_MS = 20
@@ -26,12 +28,15 @@ type Setup = { readonly old: string; readonly rival: string; readonly voter: str
 
 /** With a backlog, the no-op of each new leader queues behind other entries on a slow link, and a cut comes before it. */
 export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
-  const delayMs = hasBacklog ? Math.ceil(Math.min(300, (yield* electionTimeout(store)) / 3)) : 0
+  const timeoutMs = hasBacklog ? yield* electionTimeout(store) : 0
+  const delayMs = Math.ceil(Math.min(300, timeoutMs / 3))
   const guess = yield* likelyLeader(store)
   const [voter = '', rival = ''] = store.without(guess)
   // The delay comes before the cuts, so that it can be measured.
-  if (hasBacklog && store.abilities?.canDelay) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
-  const { leader: old } = yield* opening(store, guess)
+  const isDelayed = hasBacklog && store.abilities?.canDelay === true
+  if (isDelayed) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
+  const mayChoke = isDelayed && !store.abilities?.isSimulated
+  const { leader: old } = yield* opening(store, guess, mayChoke ? delayedPatienceMs(timeoutMs) : PATIENCE_MS)
   const setup = { old, rival, voter, delayMs }
   const isForwarding = yield* succeeds(rival, read(), ANSWER_MS)
   const written = yield* strandWrite(store, setup, hasBacklog)
@@ -55,6 +60,11 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   yield* overwrite(store, setup)
   if (!isShown && !isAcknowledged) yield* askOldLeader(store, setup)
   yield* store.say(`${old} must not have acknowledged or applied the entry that was overwritten.`, [FACT])
+}
+
+/** A store whose requests time out sooner than the delay never commits under it, so a long wait would be in vain. */
+function delayedPatienceMs(electionTimeoutMs: number): number {
+  return Math.min(PATIENCE_MS, Math.max(DELAYED_MS_MIN, DELAYED_TIMEOUTS * electionTimeoutMs))
 }
 
 function* strandWrite(store: Store, { old, rival, delayMs }: Setup, hasBacklog: boolean): Step<number> {

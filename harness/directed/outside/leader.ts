@@ -22,8 +22,8 @@ export function noLeader(evidence: string, isHopeless = true): NotReached {
 }
 
 /** The first steps of a black-box scenario: confirm the leader, and commit the baseline value `OLD`. */
-export function* opening(store: Store, guess?: string): Step<BareMajority> {
-  const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)))
+export function* opening(store: Store, guess?: string, patienceMs: number = PATIENCE_MS): Step<BareMajority> {
+  const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)), [], patienceMs)
   const { leader, followers, others } = roles
   store.tell.role('L', leader)
   store.note('leader-confirmed', yield* store.put(leader, write(OLD)))
@@ -34,10 +34,15 @@ export function* opening(store: Store, guess?: string): Step<BareMajority> {
 }
 
 /** Forces the election of `leader` by partitions. Listing the current leader in `first` keeps it in the majority, saving an election. */
-export function* lead(store: Store, leader: string, first: NodeNames = []): Step<BareMajority> {
+export function* lead(
+  store: Store,
+  leader: string,
+  first: NodeNames = [],
+  patienceMs: number = PATIENCE_MS,
+): Step<BareMajority> {
   const members = [...new Set([...first, ...store.members])]
   for (let elections = 0; elections < ELECTIONS_MAX; elections++) {
-    const { followers, links } = yield* steps.elect(leader, members, PATIENCE_MS)
+    const { followers, links } = yield* steps.elect(leader, members, patienceMs)
     // A follower may catch up and take over. Retry if the store names one as leader, but not on a mere guess from network traffic.
     const { leader: named = leader, isInferred } = yield* steps.knownLeader()
     if (named !== leader && isInferred !== true && followers.includes(named)) continue

@@ -95,6 +95,25 @@ describe('members whose files show no write', () => {
   })
 })
 
+describe('a store that commits nothing while packets are delayed', () => {
+  function disguise(real) {
+    let isDelayed = false
+    function perform(step) {
+      if (step.port === 'quality') isDelayed = !isDelayed
+      return real.ports.perform(step)
+    }
+    return { ...answering((answer) => (isDelayed ? FAILED : answer))(real), ports: { ...real.ports, perform } }
+  }
+
+  it('ends figure-8-backlog within seconds, and is not called stalled', () => {
+    const { record, ops } = run('uncommitted-write-on-majority:figure-8-backlog', { disguise })
+    const delays = ops.filter(({ f }) => f === 'packet')
+    expect([record.verdict, record.stall]).toEqual(['unknown', undefined])
+    expect(record.stopped).toContain('a write succeeded without that delay')
+    expect((delays.at(-1).time - delays[0].time) / 1e9).toBeLessThan(20)
+  })
+})
+
 describe('a stall', () => {
   /** After a minute of cuts, n2 stays cut off. From then on, the nodes in `silent` answer nothing, and the others refuse. */
   function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay } = {}) {
