@@ -1,8 +1,10 @@
 /** The entry point of a child process of `--jobs` (see jobs.ts). It removes its cluster and exits when its parent hangs up or dies. */
+import { flushCompileCache } from 'node:module'
 import { Worker } from 'node:worker_threads'
 import { dataOf } from '../campaign/pool-message.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
+import { adoptTrialResults, trialResults } from '../runtime/docker/engine-trial.ts'
 import { undoAll, undoOnSignals, unlessEnding } from '../runtime/host/cleanup.ts'
 import { type JobNews, type JobOrder, NOT_REMOVED } from './jobs.ts'
 import { endOnErrors, printNotRemoved } from './terminal/interruptible.ts'
@@ -25,7 +27,12 @@ const abort = () => current.stopping.abort(new EnvironmentError('INTERRUPTED', '
 const observer: Observer = {
   runsAtOnce: () => current.runsAtOnce,
   onBegun: (text) => send({ kind: 'begun', text }),
-  onStarted: (text) => send({ kind: 'started', text }),
+  onStarted(text) {
+    // More jobs may start now, and they need not repeat what this one has compiled and tried.
+    flushCompileCache()
+    send({ kind: 'trials', trials: trialResults() })
+    send({ kind: 'started', text })
+  },
   onMessage: (text) => send({ kind: 'message', text }),
   onViolation: () => send({ kind: 'violation' }),
   onStep: (text) => send({ kind: 'progress', text }),
@@ -50,6 +57,7 @@ process.on('message', async (order: JobOrder) => {
   if ('abort' in order) abort()
   if ('runsAtOnce' in order) current.runsAtOnce = Math.max(current.runsAtOnce, order.runsAtOnce)
   if (!('task' in order) || !process.connected) return
+  adoptTrialResults(order.trials)
   current = { stopping: new AbortController(), runsAtOnce: 1, shownAtMs: 0 }
   const work = async () => {
     doTask ??= await (await import(order.module)).prepareJob(...order.args)

@@ -3,12 +3,14 @@
  * of the others. Each child prepares the same command again (job-main.ts), and then does one task at a time.
  */
 import { type ChildProcess, fork } from 'node:child_process'
+import { flushCompileCache } from 'node:module'
 import { nodeOptionsFor } from '../campaign/pool.ts'
 import { errorOf, type PoolAnswer } from '../campaign/pool-message.ts'
 import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
+import { adoptTrialResults, type TrialResults, trialResults } from '../runtime/docker/engine-trial.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { removeDeadRuns } from '../runtime/start.ts'
 import { printMessage } from './terminal/output.ts'
@@ -16,12 +18,13 @@ import { printMessage } from './terminal/output.ts'
 /** `module` exports the function `prepareJob`, which takes `args`, and resolves with the function that does a task. */
 type Command = { readonly module: string; readonly args: readonly unknown[] }
 export type JobOrder =
-  | (Command & { readonly task: unknown })
+  | (Command & { readonly task: unknown; readonly trials: TrialResults })
   | { readonly runsAtOnce: number }
   | { readonly abort: true }
 export type JobNews =
   | PoolAnswer
   | { readonly kind: 'violation' }
+  | { readonly kind: 'trials'; readonly trials: TrialResults }
   | { readonly kind: 'begun' | 'started' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 
 /** A child exits with this code if it could not remove its cluster. */
@@ -51,7 +54,7 @@ class Jobs<Task, Result> {
     this.#busy.add(child)
     const abort = () => child.send({ abort: true })
     observer.signal?.addEventListener('abort', abort)
-    child.send({ ...this.#command, task })
+    child.send({ ...this.#command, task, trials: trialResults() })
     for (const each of this.#busy) each.send({ runsAtOnce: this.#busy.size })
     try {
       return await this.#follow(child, observer)
@@ -71,6 +74,7 @@ class Jobs<Task, Result> {
     child.on('message', (news: JobNews) => {
       if ('result' in news) return resolve(news.result as Result)
       if ('error' in news) return reject(errorOf(news.error))
+      if (news.kind === 'trials') return adoptTrialResults(news.trials)
       if (news.kind === 'violation') {
         isViolated = true
         return onViolation?.()
@@ -99,6 +103,7 @@ class Jobs<Task, Result> {
 
   #start(): ChildProcess {
     const main = entryPoint('harness/cli/job-main')
+    flushCompileCache() // In a clone, each job would otherwise strip the types of all sources again.
     // The child is detached, so that Ctrl-C reaches only this process, which first writes the reports.
     const child = fork(main, { execArgv: nodeOptionsFor(main), detached: true, serialization: 'advanced' })
     const ended = endOf(child)

@@ -14,8 +14,14 @@ vi.mock('../../../harness/runtime/start.ts', () => ({ removeDeadRuns: vi.fn(asyn
 const MODULE = `import { once } from 'node:events'
 import { writeFile } from 'node:fs/promises'
 import { undoLater } from '${pathToFileURL(join(ROOT, 'harness/runtime/host/cleanup.ts'))}'
-export const prepareJob = (folder) => async (task, { signal, onBegun, onProgress, runsAtOnce }) => {
+import { adoptTrialResults, trialResults } from '${pathToFileURL(join(ROOT, 'harness/runtime/docker/engine-trial.ts'))}'
+export const prepareJob = (folder) => async (task, { signal, onBegun, onStarted, onProgress, runsAtOnce }) => {
   if (task === 'pid') return process.pid
+  if (task === 'trials') return [...trialResults()]
+  if (task === 'try') {
+    adoptTrialResults(new Map([['links', { rate: 'refused' }]]))
+    return onStarted('prefix')
+  }
   undoLater(() => writeFile(folder + '/cleaned', ''))
   onProgress(() => 'running')
   onProgress(() => 'waiting for n1', true)
@@ -57,6 +63,12 @@ describe('a job', { timeout: 120_000 }, () => {
       },
     })
     expect([runsAtOnce, urgent]).toEqual([2, ['waiting for n1', 'waiting for n1 · 2 running']])
+  })
+
+  it('hands the results of its trials to a job that starts later', async () => {
+    const later = Promise.withResolvers()
+    await run('try', { onStarted: () => later.resolve(run('trials', {})) })
+    expect(await later.promise).toEqual([['links', { rate: 'refused' }]])
   })
 
   it('cleans up by itself and ends when its parent hangs up', async () => {
