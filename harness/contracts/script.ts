@@ -248,8 +248,8 @@ export type ScenarioForm = {
    * an optional form of `ordeal guarantees` first gets one try beside the others.
    */
   readonly runsAlone?: true
-  /** Set this if the form catches many mistakes. On real servers, it then begins before the forms without it. */
-  readonly runsEarly?: true
+  /** On real servers, the forms with a rank begin before the others, and the lowest rank begins first. */
+  readonly rank?: number
   /** The fault families that only this variant of the scenario needs, in addition to the scenario's own `uses`. */
   readonly uses?: DirectedScenario['uses']
 }

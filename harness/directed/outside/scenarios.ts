@@ -16,10 +16,28 @@ import { raceVotes } from './votes.ts'
 
 type Form = Pick<
   ScenarioForm,
-  'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize' | 'runsAlone' | 'runsEarly'
+  'summary' | 'uses' | 'asksFormerLeader' | 'isOptional' | 'hasFixedSize' | 'runsAlone'
 > & {
   readonly nodes?: number
   script(store: Store): Script
+}
+
+/** On real servers these forms begin first, in this order, because they catch the most planted mistakes in the least time. */
+const FIRST_FORMS = [
+  'committed-write-survives:first-read',
+  'committed-write-survives:holders-crash',
+  'committed-write-survives:after-snapshot',
+  'committed-write-not-overwritten:longer-older-log',
+  'uncommitted-write-rolled-back:leader-returns',
+  'committed-write-survives:deposed-leader-reads',
+  'uncommitted-write-committed-later:leader-steps-down',
+  'uncommitted-write-rolled-back:leader-alone',
+  'committed-write-not-overwritten:late-replies',
+  'committed-write-not-overwritten:lost-answer',
+]
+
+function rankOf(name: string): Pick<ScenarioForm, 'rank'> {
+  return FIRST_FORMS.includes(name) ? { rank: FIRST_FORMS.indexOf(name) } : {}
 }
 
 function scenario(
@@ -36,6 +54,7 @@ function scenario(
       name: form,
       nodes: 3,
       by: 'outside',
+      ...rankOf(`${name}:${form}`),
       ...rest,
     })),
     workload: 'register',
@@ -68,12 +87,10 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
     'first-read': {
       summary: 'the leader is killed right after it acknowledged, and reads meet the new leader at its first moment',
       script: firstRead,
-      runsEarly: true,
     },
     'holders-crash': {
       summary: 'all nodes that have the write are killed, and the leader does not return',
       script: (store) => holdersCrash(store, 'kill'),
-      runsEarly: true,
     },
     'deposed-leader-reads': {
       summary: 'reads wait at a paused leader while the others elect another and write',
@@ -102,7 +119,6 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
       'leader-alone': {
         summary: 'only the isolated leader has the write, the others elect, and later it leads again',
         script: (store) => rolledBack(store, 1),
-        runsEarly: true,
       },
       'with-follower': {
         nodes: 5,
@@ -148,10 +164,7 @@ export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
     'survives',
     'no old log, message or vote undoes an acknowledged write (Raft paper, Figure 2)',
     {
-      'longer-older-log': {
-        ...optional('a deposed leader with a longer but older log stands for election', longerOlderLog),
-        runsEarly: true,
-      },
+      'longer-older-log': optional('a deposed leader with a longer but older log stands for election', longerOlderLog),
       'late-replies': optional(
         'replies to earlier entries reach a leader that cannot send its later ones',
         lateReplies,

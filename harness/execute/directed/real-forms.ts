@@ -55,6 +55,10 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
   return scenario.forms.find(({ name }) => name === spec.form)
 }
 
+function rankOf(form: PreparedAttempt): number {
+  return traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
+}
+
 export function runsAlone(form: PreparedAttempt): boolean {
   return form.system.runtime !== 'sim' && traitsOf(form)?.runsAlone === true
 }
@@ -112,8 +116,8 @@ export class RealForms {
     if (this.#isStopped) return undefined
     const { repeat } = this.#options
     const unfinished = this.#latest && this.#latest.begun < repeat ? this.#latest : undefined
-    const waiting = [...this.#waiting]
-    const next = unfinished?.form ?? waiting.find((form) => traitsOf(form)?.runsEarly) ?? waiting[0]
+    const [first] = [...this.#waiting].sort((a, b) => rankOf(a) - rankOf(b))
+    const next = unfinished?.form ?? first
     if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
     if (!this.#hasRoomFor(next)) return undefined
     const open = unfinished ?? (await this.#open(next))

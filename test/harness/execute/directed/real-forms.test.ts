@@ -49,8 +49,8 @@ async function ran(forms, options, resultOf = () => HELD) {
 
 it('begins with the forms that catch most, and runs every form once', async () => {
   const { attempts } = await ran(FORMS, { jobs: 1 })
-  const first = attempts.slice(0, 4).map(({ spec }) => spec.form)
-  expect(first).toEqual(['first-read', 'holders-crash', 'leader-alone', 'longer-older-log'])
+  const first = attempts.slice(0, 5).map(({ spec }) => spec.form)
+  expect(first).toEqual(['first-read', 'holders-crash', 'after-snapshot', 'longer-older-log', 'leader-returns'])
   expect(attempts).toHaveLength(FORMS.length)
 })
 
