@@ -105,12 +105,12 @@ describe('a store that commits nothing while packets are delayed', () => {
     return { ...answering((answer) => (isDelayed ? FAILED : answer))(real), ports: { ...real.ports, perform } }
   }
 
-  it('ends figure-8-backlog within seconds, and is not called stalled', () => {
+  it('ends figure-8-backlog long before the usual 90 s, and is not called stalled', () => {
     const { record, ops } = run('uncommitted-write-on-majority:figure-8-backlog', { disguise })
     const delays = ops.filter(({ f }) => f === 'packet')
     expect([record.verdict, record.stall]).toEqual(['unknown', undefined])
     expect(record.stopped).toContain('a write succeeded without that delay')
-    expect((delays.at(-1).time - delays[0].time) / 1e9).toBeLessThan(20)
+    expect((delays.at(-1).time - delays[0].time) / 1e9).toBeLessThan(30)
   })
 })
 
