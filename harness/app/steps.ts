@@ -4,7 +4,7 @@ import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
-import { formatDurationMs, parseDurationMs } from '../core/duration.ts'
+import { parseDurationMs } from '../core/duration.ts'
 import type { TriedStep } from '../core/results/service.ts'
 import { STEP_TITLES, type StepName, USUAL_OUTAGE } from '../core/service.ts'
 import type { App } from './app.ts'
@@ -37,8 +37,17 @@ export class StepRunner implements ServiceSteps {
   readonly #support: ServiceSupport
   readonly #cluster: Pick<AsyncCluster, 'leader'>
   readonly #awaitRecovery: AwaitRecovery
+  readonly #limitText: string | undefined
 
-  constructor(app: App, support: ServiceSupport, cluster: Pick<AsyncCluster, 'leader'>, awaitRecovery: AwaitRecovery) {
+  /** `limitText` tells the user how long `awaitRecovery` may take. */
+  constructor(
+    app: App,
+    support: ServiceSupport,
+    cluster: Pick<AsyncCluster, 'leader'>,
+    awaitRecovery: AwaitRecovery,
+    limitText?: string,
+  ) {
+    this.#limitText = limitText
     this.#app = app
     this.#support = support
     this.#cluster = cluster
@@ -113,8 +122,8 @@ export class StepRunner implements ServiceSteps {
     const title = this.doing
     const healAndRecover = async () => {
       await stage.act({ do: 'heal', what: 'all' })
-      const limit = formatDurationMs(this.#app.scenario.recoveryMs ?? this.#support.patienceMs)
-      this.doing = `waiting for the service to work after step ${this.lastIndex + 1} (--recovery-time ${limit})`
+      const limit = this.#limitText === undefined ? '' : ` (${this.#limitText})`
+      this.doing = `waiting for the service to work after step ${this.lastIndex + 1}${limit}`
       if (this.failure === undefined) await this.#recover(step, stage)
       this.doing = title
       return this.failure === undefined

@@ -2,6 +2,7 @@
 
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
+import { formatDurationMs } from '../core/duration.ts'
 import { invariant } from '../core/errors.ts'
 import type { RunObserver } from '../observers/run-observer.ts'
 import type { BegunRun } from '../run/run-scenario.ts'
@@ -37,7 +38,8 @@ export async function withService(
       open: () => load.client,
       stop: () => stop().finally(() => brokers.stop()),
     }
-    const steps = new StepRunner(app, support, cluster, blamingSteps(service))
+    const limitText = `--recovery-time ${formatDurationMs(service.patienceMs)}`
+    const steps = new StepRunner(app, support, cluster, blamingSteps(service), limitText)
     return { cluster, run: runWith(run, { service, calm, load, steps }) }
   } catch (error) {
     await stop()

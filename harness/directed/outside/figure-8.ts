@@ -35,8 +35,8 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   // The delay comes before the cuts, so that it can be measured.
   const isDelayed = hasBacklog && store.abilities?.canDelay === true
   if (isDelayed) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
-  const mayChoke = isDelayed && !store.abilities?.isSimulated
-  const { leader: old } = yield* opening(store, guess, mayChoke ? delayedPatienceMs(timeoutMs) : PATIENCE_MS)
+  const isReallyDelayed = isDelayed && !store.abilities?.isSimulated
+  const { leader: old } = yield* opening(store, guess, isReallyDelayed ? delayedPatienceMs(timeoutMs) : PATIENCE_MS)
   const setup = { old, rival, voter, delayMs }
   const isForwarding = yield* succeeds(rival, read(), ANSWER_MS)
   const written = yield* strandWrite(store, setup, hasBacklog)

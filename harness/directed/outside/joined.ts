@@ -90,7 +90,7 @@ function* readBack(store: Store, writer: string): Step<void> {
   const reads =
     refusal === undefined
       ? `reads succeeded ${within}, but no node returned that value`
-      : `reads of it kept failing ${within} (${writer}: ${refusal})`
+      : `no read returned it ${within}, and the last one failed (${writer}: ${refusal})`
   const seen = `before any fault, ${writer} acknowledged a write of ${JOINED} to the key '${KEY}', and ${reads}`
   const hint = "Check your client's read request, and which answers to a write it counts as acknowledged."
   throw new UsageError('CLIENT_DOES_NOT_WORK', seen, { hint })

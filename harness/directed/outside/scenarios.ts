@@ -81,7 +81,7 @@ function optional(summary: string, script: Form['script']): Form {
   return { summary, script: withFewTries, isOptional: true, hasFixedSize: true }
 }
 
-/** Tests of basics, such as a durable log, precede those that rely on them, so that the first violation best indicates the cause. */
+/** In this list, tests of basics, such as a durable log, precede those that rely on them, so that the first violation best indicates the cause. */
 export const OUTSIDE_SCENARIOS: readonly DirectedScenario[] = [
   scenario('committed-write-survives', 'survives', 'every later leader has an acknowledged write (Raft paper, 5.4)', {
     'first-read': {

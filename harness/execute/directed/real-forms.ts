@@ -4,7 +4,7 @@ import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
-import { EnvironmentError, invariant, messageOf } from '../../core/errors.ts'
+import { EnvironmentError, invariant, messageOf, UsageError } from '../../core/errors.ts'
 import {
   type AttemptSpec,
   ELECTION_MS,
@@ -77,6 +77,8 @@ export class RealForms {
   readonly #shared = new Set<Turn>()
   readonly #toRepeatAlone: EndedTurn[] = []
   readonly #ended: EndedTurn[] = []
+  /** The forms of which some attempts have ended, but not all. An error or a violation may keep the rest from running. */
+  readonly #unreported = new Set<OpenForm>()
   readonly #checked = new Set<string>()
   readonly #images = new Map<string, ClusterImages | undefined>()
   /** How many clusters of each system fit on the engine. A system counts as heavy until its first cluster is weighed. */
@@ -106,6 +108,7 @@ export class RealForms {
         else yield* this.#end(ended)
       }
       for (const ended of this.#toRepeatAlone) yield* this.#conclude(ended)
+      for (const open of this.#unreported) yield resultOf(open)
       if (this.#firstError !== undefined) throw this.#firstError
     } finally {
       await spare.close().catch((error: unknown) => this.#observer.onMessage?.(`not removed: ${messageOf(error)}`))
@@ -201,7 +204,7 @@ export class RealForms {
 
   *#conclude({ turn, tries: last, error }: EndedTurn): Generator<FormResult> {
     const { repeat, stopOnViolation } = this.#options
-    const { form, attempts, begun } = turn.open
+    const { attempts, begun } = turn.open
     if (error !== undefined) {
       this.#firstError ??= error
       this.#isStopped = true
@@ -213,13 +216,21 @@ export class RealForms {
       warnOfUnwritten(folder, writeJunitOfEarlierTry(folder, record), this.#observer)
     attempts.push(tries)
     if (stopOnViolation && tries.at(-1)?.record.verdict === 'invalid') this.#isStopped = true
-    if (attempts.length === begun && (begun === repeat || this.#isStopped))
-      yield { attempts: formOf(form.spec, attempts), json: attempts.map((each) => each.map(({ record }) => record)) }
+    this.#unreported.add(turn.open)
+    if (attempts.length < begun || (begun < repeat && !this.#isStopped)) return
+    this.#unreported.delete(turn.open)
+    yield resultOf(turn.open)
   }
+}
+
+function resultOf({ form, attempts }: OpenForm): FormResult {
+  return { attempts: formOf(form.spec, attempts), json: attempts.map((each) => each.map(({ record }) => record)) }
 }
 
 /** Some forms never reach their situation on a correct store. Load is blamed for such a miss only if the machine was busy. */
 function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
+  // On a busy machine, even the first reads of a correct client may all time out.
+  if (error instanceof UsageError) return wasBusy && error.code === 'CLIENT_DOES_NOT_WORK'
   if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record
   if (record?.verdict !== 'unknown' || hasServerFinding(record)) return false

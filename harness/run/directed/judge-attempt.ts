@@ -75,7 +75,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const own = statedFacts(judged)
   const stated = own.isJudged ? withDefaultFacts(own.facts, form, evidence.history, results, checks.facts.schema) : []
   const facts = stated
-    .map((each) => withoutStaleness(each, closing?.staleReads ?? [], spec.weakReads === true))
+    .map((each) => withoutStaleness(each, closing, spec.weakReads === true))
     .map(({ isWitnessed, ...each }) => (isStopped && !isWitnessed ? withoutRecovery(each) : each))
   const concluded = concludeFacts(facts)
   const ofFacts = isStopped && concluded !== 'violated' ? 'not reached' : concluded

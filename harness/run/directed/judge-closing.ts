@@ -25,24 +25,29 @@ import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 
 export type JudgedClosing = {
   readonly result: CheckResult
-  /** The earlier reads that missed a write, which every closing read showed. Unless those ended early, one was at the same node. */
+  /** The earlier reads that missed a write. Every closing read showed that write, and one of them was at the same node. */
   readonly staleReads: readonly number[]
+  /** These reads missed a write that every closing read showed, but the closing reads ended before their node answered one. */
+  readonly undecidedReads: readonly number[]
 }
 
 export function judgeClosing(closingReads: ClosingReads, history: History, hasWeakReads = false): JudgedClosing {
   const { reads = [], readsAfterRestart = [], problem } = closingReads
   // If a node never got to lead, its miss proves no loss while the others have the write. A weak read follows a proof that it had caught up.
-  const speaksForAll = problem !== undefined && !hasWeakReads
+  const hasEndedEarly = problem !== undefined && !hasWeakReads
   const unserved = unservedIn(closingReads)
   const anomalies: Anomaly[] = []
   const staleReads: number[] = []
+  const undecidedReads: number[] = []
   for (const calls of registerCalls(history.ops()).values()) {
     const closing = calls.filter(({ index }) => reads.includes(index))
     const misses = calls.filter((call) => missedBy(call, calls))
     const lacking = closing.filter((read) => misses.includes(read))
     if (lacking.length === 0) {
-      for (const { node, index } of misses)
-        if (closing.some((read) => speaksForAll || read.node === node)) staleReads.push(index)
+      for (const { node, index } of misses) {
+        if (closing.some((read) => read.node === node)) staleReads.push(index)
+        else if (hasEndedEarly && closing.length > 0) undecidedReads.push(index)
+      }
       continue
     }
     const again = calls.filter(({ index }) => readsAfterRestart.includes(index))
@@ -66,6 +71,7 @@ export function judgeClosing(closingReads: ClosingReads, history: History, hasWe
       stats: { reads: reads.length },
     },
     staleReads,
+    undecidedReads,
   }
 }
 
@@ -123,10 +129,16 @@ function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[]
  * A stale read does not refute that a write survived, and the linearizability checker reports it instead. If reads may be weak,
  * the attempt is repeated, because its script may have ended at that read.
  */
-export function withoutStaleness(stated: Fact, staleReads: readonly number[], hasWeakReads: boolean): Fact {
+export function withoutStaleness(stated: Fact, closing: JudgedClosing | undefined, hasWeakReads: boolean): Fact {
   const { symptom, ...rest } = stated
-  if (symptom !== 'old-value' || !stated.proofs.some((proof) => 'op' in proof && staleReads.includes(proof.op)))
-    return stated
+  if (symptom !== 'old-value' || closing === undefined) return stated
+  const restsOn = (reads: readonly number[]) => stated.proofs.some((proof) => 'op' in proof && reads.includes(proof.op))
+  if (restsOn(closing.undecidedReads)) {
+    const doubt =
+      'other nodes have the write, but the closing reads ended before they could show whether that node has it too'
+    return { ...rest, sentence: `${stated.sentence}; ${doubt}`, status: 'unknown' }
+  }
+  if (!restsOn(closing.staleReads)) return stated
   const sentence = `${stated.sentence}; that read was only stale, since the closing reads show the write`
   return { ...rest, sentence, ...(hasWeakReads ? { kind: 'reached' } : { status: 'proved' }) }
 }

@@ -23,13 +23,14 @@ export const tryBackOffCap: () => Promise<{ readonly sysctls?: Sysctls }> = tria
   'back-off',
   async (docker, kind) => {
     const { runOnce } = await import('./run-once.ts')
-    const { stdout } = await runOnce(docker, {
+    const { exitCode, stdout } = await runOnce(docker, {
       ...kind,
       command: ['bash', '-c', 'echo "$(< /proc/sys/net/ipv4/tcp_rto_max_ms)"'],
       rights: CONTAINER_KINDS.trial,
       place: { NetworkMode: 'none', Sysctls: CAP },
       deadlineMs: DEADLINE_MS,
     })
+    if (exitCode !== 0) throw new Error(`exit code ${exitCode}`)
     return stdout.trim() === CAP['net.ipv4.tcp_rto_max_ms'] ? { sysctls: CAP } : {}
   },
   () => ({}),

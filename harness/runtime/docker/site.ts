@@ -12,7 +12,7 @@ import { CLUSTER_LABEL, clusterLabels, type Labels } from './labels.ts'
 import { helperName } from './node.ts'
 import { findClusters } from './reaping/found-clusters.ts'
 import { createLease, type Lease } from './reaping/lease.ts'
-import { removeCluster } from './reaping/reaper.ts'
+import { removeCluster, removeClusters } from './reaping/reaper.ts'
 import { prefixOf } from './run-name.ts'
 
 /** Prints all that a fault or a server can leave in a helper's namespace, or in the files that the server shares with it. */
@@ -87,10 +87,10 @@ export class Site {
     const [cluster] = await findClusters(this.#docker, `${CLUSTER_LABEL}=${this.labels[CLUSTER_LABEL]}`)
     if (cluster?.lease !== 'held') return false
     const helperNames = [...this.#helpers.keys()].map((node) => helperName(prefixOf(this), node))
-    await allDone(
-      cluster.containers.filter(({ name }) => !helperNames.includes(name)).map(({ remove }) => remove(true)),
-    )
-    await allDone(cluster.volumes.map(({ remove }) => remove(true)))
+    const containers = cluster.containers.filter(({ name }) => !helperNames.includes(name))
+    const servers = { ...cluster, containers, leaseContainer: undefined, networks: [] }
+    const { failures } = await removeClusters([servers], 'always')
+    if (failures.length > 0) return false
     const areFresh = await allDone(
       [...this.#helpers.values()].map(
         async ({ container, freshState }) => (await outputOf(container, `${CLEAR}\n${SHOW}`)) === freshState,

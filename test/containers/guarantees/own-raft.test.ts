@@ -28,7 +28,8 @@ describeWithEngine(
   'the example store on hashicorp/raft',
   () => {
     it('commits the write of an isolated leader later, when it runs from its compose file', () => {
-      const command = `${lineWith('guarantees --compose')} ${FORM}`
+      // The second attempt takes over the first one's network, in a process that no other job keeps alive.
+      const command = `${lineWith('guarantees --compose')} ${FORM} --repeat 2 --jobs 1`
       expect(runExample(command, 0)).toMatchObject({ outcome: 'held', verdict: 'valid', evidence: 'markers' })
     })
 

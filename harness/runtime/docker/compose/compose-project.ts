@@ -55,8 +55,8 @@ export type ProjectOptions = Omit<AttachOptions, 'owner'> & {
 
 type StartedProject = Pick<Owner, 'labels' | 'lost' | 'lines'>
 
-/** What a project stands on. `keep` resolves with true if it has kept the site for the next project. */
-type Ground = {
+/** These parts exist before the project starts. `keep` resolves with true if it has kept the site for the next project. */
+type ProjectParts = {
   readonly site: ProjectSite
   readonly disks: ClusterDisks | undefined
   readonly keep: () => Promise<boolean>
@@ -81,8 +81,8 @@ const ADVICE = [
 
 /**
  * Resolves when every service is ready. It removes the project before it throws UsageError COMPOSE_FILE,
- * EnvironmentError NO_COMPOSE or COMPOSE_FAILED, or an error of `attachCluster`. With `spare`, the project stands on the
- * site that is kept there, and leaves it there.
+ * EnvironmentError NO_COMPOSE or COMPOSE_FAILED, or an error of `attachCluster`. With `spare`, the project takes its
+ * site from there, and leaves it there for the next one.
  */
 export async function startProject(
   system: AttachedSystem & Placed,
@@ -144,7 +144,7 @@ class Project {
   readonly #options: ProjectOptions
   readonly #disks: ClusterDisks | undefined
   readonly #site: ProjectSite
-  readonly #keep: Ground['keep']
+  readonly #keep: ProjectParts['keep']
   readonly #stopping = new AbortController()
   readonly #died = new AbortController()
   readonly #attached = new AbortController()
@@ -152,7 +152,7 @@ class Project {
   #created: readonly Created[] = []
   #wasInterrupted = false
 
-  constructor(engine: Engine, config: ComposeConfig, options: ProjectOptions, { site, disks, keep }: Ground) {
+  constructor(engine: Engine, config: ComposeConfig, options: ProjectOptions, { site, disks, keep }: ProjectParts) {
     this.#engine = engine
     this.#config = config
     this.#options = options

@@ -15,6 +15,7 @@ export class ProjectSite extends Site {
   hasImages = false
   readonly #docker: Docker
   readonly #keeper: Keeper
+  #watched: Promise<void> | undefined
   #network: EngineNetwork | undefined
 
   constructor(docker: Docker, run: string) {
@@ -29,10 +30,18 @@ export class ProjectSite extends Site {
   async open(helperImage: string, tags: readonly string[]): Promise<EngineNetwork & { readonly lease: Lease }> {
     const { labels } = this
     const { lease, taken } = await this.lease(helperImage)
-    const watched = this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
-    await Promise.all([watched, taken])
+    // The keeper is told only once. Nothing would keep this process alive while it waited for a second answer.
+    this.#watched ??= this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
+    await Promise.all([this.#watched, taken])
     this.#network ??= await createNetwork(this.#docker, this.name, { ...labels, [TAGS_LABEL]: tags.join() }, 'internal')
     return { ...this.#network, lease }
+  }
+
+  /** A container of the user's may have joined the network, and would reach the next project. */
+  override async clear(): Promise<boolean> {
+    if (!(await super.clear())) return false
+    const { Containers = {} } = await this.#docker.getNetwork(this.name).inspect()
+    return Object.keys(Containers).length === 0
   }
 
   override async remove(): Promise<void> {

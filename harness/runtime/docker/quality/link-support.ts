@@ -38,7 +38,8 @@ export const tryLinks: () => Promise<LinkRefusals> = trialOfEngine<LinkRefusals>
       place: { NetworkMode: 'none' },
       deadlineMs: DEADLINE_MS,
     })
-    return exitCode === 0 ? readRefusals(stdout) : { trial: stderr.trim() || `exit code ${exitCode}` }
+    if (exitCode !== 0) throw new Error(stderr.trim() || `exit code ${exitCode}`)
+    return readRefusals(stdout)
   },
   (error) => ({ trial: [messageOf(error), remedyFor(error) ?? []].flat().join('\n') }),
 )

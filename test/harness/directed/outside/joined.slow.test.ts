@@ -29,7 +29,9 @@ describe('reading the first write back', () => {
   })
 
   it.each([false, true])('quotes the answer if no read ever succeeds, with weak reads: %s', (weakReads) => {
-    expect(() => readsOf(() => FAILED, { weakReads })).toThrow(/reads of it kept failing for 15 s \(n\d: busy\)/)
+    expect(() => readsOf(() => FAILED, { weakReads })).toThrow(
+      /no read returned it for 15 s, and the last one failed \(n\d: busy\)/,
+    )
   })
 
   it.each([

@@ -1,6 +1,6 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { EnvironmentError } from '../../../../harness/core/errors.ts'
+import { EnvironmentError, UsageError } from '../../../../harness/core/errors.ts'
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { getImages } from '../../../../harness/execute/prepare-cluster.ts'
@@ -150,6 +150,28 @@ it('keeps what the other jobs find if an error recurs alone, and begins no more 
   const resultOf = ({ spec }) => (spec.form === 'first-read' ? notReady() : { verdict: 'invalid', outcome: 'violated' })
   const { attempts, ended, error } = await ran(FORMS, { jobs: 3 }, resultOf)
   expect([attempts.length, ended.length, error.code]).toEqual([4, 2, 'NOT_READY'])
+})
+
+it('keeps a violation if a later attempt of the same form ends in an error', async () => {
+  let attempts = 0
+  const resultOf = () => (++attempts === 1 ? { verdict: 'invalid', outcome: 'violated' } : notReady())
+  const { ended, error } = await ran(FORMS.slice(0, 1), { jobs: 1, repeat: 3 }, resultOf)
+  expect([ended.map(({ json }) => json.flat().map(({ verdict }) => verdict)), error.code]).toEqual([
+    [['invalid']],
+    'NOT_READY',
+  ])
+})
+
+it.each([
+  [0.99, undefined],
+  [0.5, 'CLIENT_DOES_NOT_WORK'],
+])('with the processors busy for %s of the time, reads that fail only beside others end in %s', async (share, code) => {
+  machine.busyShare = share
+  const resultOf = ({ atOnce }) => {
+    if (atOnce > 1) throw new UsageError('CLIENT_DOES_NOT_WORK', 'reads kept failing')
+    return HELD
+  }
+  expect((await ran(FORMS.slice(0, 2), { jobs: 2 }, resultOf)).error?.code).toBe(code)
 })
 
 it('does not give up on a store whose leader was missed only on a busy machine', async () => {

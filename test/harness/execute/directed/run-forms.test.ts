@@ -34,8 +34,11 @@ it('with stopOnViolation, no form begins while the other attempts of a violated 
 
 it('a form that runs alone waits for the other jobs, and they wait for it', async () => {
   const forms = prepareAttempts([], { system: 'etcd', by: 'outside' }, 1)
-  const { scenario } = forms[2]
-  const alone = { ...forms[2], scenario: { ...scenario, forms: [{ name: forms[2].spec.form, runsAlone: true }] } }
+  const withTraits = (form, traits) => ({
+    ...form,
+    scenario: { ...form.scenario, forms: [{ name: form.spec.form, ...traits }] },
+  })
+  const inOrder = [withTraits(forms[0], {}), withTraits(forms[1], { runsAlone: true }), withTraits(forms[2], {})]
   const record = { verdict: 'valid', outcome: 'held', timings: {}, facts: [], results: [] }
   const [running, together] = [[], []]
   const attemptInJob = async ({ spec }) => {
@@ -45,7 +48,7 @@ it('a form that runs alone waits for the other jobs, and they wait for it', asyn
     running.shift()
     return [{ record, folder: '.' }]
   }
-  await Array.fromAsync(runForms([forms[3], alone, forms[4]], { repeat: 2, jobs: 3, attemptInJob }, {}))
+  await Array.fromAsync(runForms(inOrder, { repeat: 2, jobs: 3, attemptInJob }, {}))
   expect(together.map(({ length }) => length)).toEqual([1, 2, 1, 1, 1, 2])
 })
 
