@@ -25,13 +25,31 @@ export function requestsOf(
 ): readonly (readonly FrameRequest[])[] {
   const tested = story.operations['write']
   let known: FrameRequest | undefined
-  return steps.map(({ answers, logs }) => {
+  return withTimelyAnswer(steps, tested, history).map(({ answers, logs }) => {
     const requests = answers.map((answer) => answered(answer, answer.op === tested, history))
     const isStored = logs.some(({ entries }) => entries?.some((entry) => subject && isSameId(entry, subject)))
     const own = requests.find(({ isSubject }) => isSubject)
     if (own === undefined && known !== undefined) return [{ ...known, nodes: [], isEarlier: true }, ...requests]
     known = own ?? (isStored ? sent(clientOpAt(history, tested)) : undefined)
     return own === undefined && known !== undefined ? [known, ...requests] : requests
+  })
+}
+
+/** A script may look at an answer long after it came. The answer then moves to the first step that shows a later request. */
+function withTimelyAnswer(
+  steps: readonly RecordedStep[],
+  tested: number | undefined,
+  history: History | undefined,
+): readonly RecordedStep[] {
+  const completion = clientOpAt(history, tested === undefined ? undefined : history?.columns.pair[tested])
+  if (completion === undefined) return steps
+  const told = steps.findIndex(({ answers }) => answers.some(({ op }) => op === tested))
+  const due = steps.findIndex(({ answers }) => answers.some(({ op }) => op > completion.index))
+  if (due < 0 || due >= told) return steps
+  const moved = steps[told]?.answers.filter(({ op }) => op === tested) ?? []
+  return steps.map((step, i) => {
+    if (i === due) return { ...step, answers: [...moved, ...step.answers] }
+    return i === told ? { ...step, answers: step.answers.filter(({ op }) => op !== tested) } : step
   })
 }
 

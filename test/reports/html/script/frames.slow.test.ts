@@ -53,6 +53,14 @@ describe('the frames of an attempt', () => {
     expect(counts(framesOf(ROLLBACK, { messages: [] }), 'data-message')).toEqual(Array(7).fill(0))
   })
 
+  it('show the answer to the write before any request that came after it', () => {
+    const [form] = simulatedForms(['uncommitted-write-rolled-back:leader-returns'])
+    const frames = framesOf(form)
+    expect(counts(frames, '★ Write')).toEqual([0, 0, 0, 1, 0])
+    expect(counts(frames, '★ Earlier')).toEqual([0, 0, 0, 0, 1])
+    expect(unsupported(pageOf(form), form)).toEqual([])
+  })
+
   it('show a cut only while it lasted, and only if a measurement confirmed it', () => {
     expect(counts(framesOf(PACKETS), 'link-cut')).toEqual([9, 6, 9, 6, 3, 3, 0])
     const builder = new HistoryBuilder()
