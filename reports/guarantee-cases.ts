@@ -99,8 +99,11 @@ export function resultOf({ results }: FormAttempts): FormResult {
   const violated = results.filter(
     ({ outcome, verdict, isByMonitors }) => outcome !== 'not reached' && verdict === 'invalid' && !isByMonitors,
   ).length
+  // A stall breaks neither guarantee, so it does not make a stale read a violation of one.
+  const isOnly = (only: Violation, violations: readonly Violation[] = []) =>
+    violations[0] === only && violations.every((each) => each === only || each === 'majority-stalled')
   const areAll = (only: Violation) =>
-    invalid > 0 && results.filter(({ violations }) => String(violations) === only).length === invalid
+    invalid > 0 && results.filter(({ violations }) => isOnly(only, violations)).length === invalid
   const result = (verdict: Verdict, word: string, count: number, words = word) => ({
     verdict,
     text: `${word} ${count}/${total}`,

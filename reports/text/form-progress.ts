@@ -1,5 +1,6 @@
 /** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
-import { findingsOf } from '../diagnosis/raft-diagnosis.ts'
+import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
+import { findingsOf, textOf } from '../diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { asSentence, wrapped } from '../format.ts'
 import { findingOf, formName, resultOf } from '../guarantee-cases.ts'
@@ -13,13 +14,21 @@ export function formProgress(form: FormAttempts, done: number, all: number): str
   const headline = `${done}/${all}  ${formName(form.plan)}: ${phrase}`
   if (verdict !== 'invalid' || form.shown === undefined) return headline
   const finding = findingOf(form)
-  // One form is little evidence, and the diagnosis at the end may choose otherwise.
-  const causes = findingsOf([form.shown.record])[0]?.best ?? []
-  const label = causes.length === 1 ? 'Likely cause' : 'Possible cause'
   const paragraphs = [
     ...(finding === undefined ? [] : [asSentence(clipped(visibleLine(finding), LONGEST_SENTENCE))]),
-    ...causes.map(({ name, mistake }) => `${label} (${name}): ${mistake}`),
+    ...causesIn(form.shown.record),
   ]
   const lines = paragraphs.flatMap((paragraph) => wrapped(paragraph, WIDTH - INDENT.length))
   return [headline, ...lines, `report: ${form.shown.folder}/report.html`].join(`\n${INDENT}`)
+}
+
+/** One form is little evidence, and the diagnosis at the end may choose otherwise. Of several failures, each gets its own cause. */
+function causesIn(record: ScriptRecord): readonly string[] {
+  const findings = findingsOf([record])
+  return findings.flatMap(({ failures, best }) => {
+    const label = best.length === 1 ? 'Likely cause' : 'Possible cause'
+    const causes = best.map(({ name, mistake }) => `${label} (${name}): ${mistake}`)
+    if (findings.length === 1 || causes.length === 0) return causes
+    return [`Failed: ${textOf(failures.map(({ form: _, ...clue }) => clue))}.`, ...causes]
+  })
 }

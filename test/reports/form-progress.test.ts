@@ -4,10 +4,10 @@ import { runForms } from '../../harness/execute/directed/run-forms.ts'
 import { formProgress } from '../../reports/text/form-progress.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 
-async function progressOf(set) {
-  const forms = prepareAttempts(['committed-write-survives:holders-crash'], { system: 'raft-kv', set, seed: '1' }, 1)
+async function progressOf(set, change = (attempts) => attempts, form = 'holders-crash') {
+  const forms = prepareAttempts([`committed-write-survives:${form}`], { system: 'raft-kv', set, seed: '1' }, 1)
   const [{ attempts }] = await Array.fromAsync(runForms(forms, { repeat: 1, out: temporaryFolder() }, {}))
-  return { text: formProgress(attempts, 2, 21), folder: attempts.shown.folder }
+  return { text: formProgress(change(attempts), 2, 21), folder: attempts.shown.folder }
 }
 
 it('a form that has failed prints its finding, its cause and its page at once', async () => {
@@ -15,6 +15,25 @@ it('a form that has failed prints its finding, its cause and its page at once', 
   expect(text).toMatch(/^2\/21 {2}committed-write-survives:holders-crash: .*\n +An acknowledged write was lost/)
   expect(text).toMatch(/Likely cause \([a-z-]+\): /)
   expect(text.endsWith(` ${folder}/report.html`)).toBe(true)
+})
+
+it('a form with a stale read and a stall names the cause of each, and calls no guarantee violated', async () => {
+  const violations = ['stale-read', 'majority-stalled']
+  const stall = { status: 'found', sign: 'lagging', sentence: 'n1 never caught up' }
+  const stalled = {
+    checker: 'progress',
+    verdict: 'invalid',
+    anomalies: [{ name: 'majority-stalled', ...stall, ops: [] }],
+  }
+  const withStall = ({ shown: { record, folder }, results, ...rest }) => ({
+    ...rest,
+    results: results.map((result) => ({ ...result, violations })),
+    shown: { folder, record: { ...record, stall, violations, results: [...record.results, stalled] } },
+  })
+  const { text } = await progressOf(['bug=leader-local-read'], withStall, 'deposed-leader-reads')
+  expect(text.replaceAll(/\s+/g, ' ')).toMatch(
+    /: stale read .* Failed: .* cause \(follower-left-behind\).* Failed: .* cause \(local-read\)/,
+  )
 })
 
 it('a form that has held prints one line', async () => {
