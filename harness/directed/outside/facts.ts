@@ -117,10 +117,8 @@ function onlyMinorityHolds({ found, notes }: Given): Ruling {
   const holders = holdersOf(NEW, found)
   const proofs = found.filter(({ value }) => value === NEW).map((at) => inLog(at.node, at, `${NEW} as ${at.encoding}`))
   const isPlaced = holders.length > 0 && holders.every((node) => Object.values(notes.roles).includes(node))
-  return (isPlaced ? proved : refuted)(
-    `a search of all nodes' files found the write only at ${listed(holders)}`,
-    proofs,
-  )
+  const result = holders.length === 0 ? 'did not find the write' : `found the write only at ${listed(holders)}`
+  return (isPlaced ? proved : refuted)(`a search of all nodes' files ${result}`, proofs)
 }
 
 function showsWrite({ own: [read] }: Given): Ruling {

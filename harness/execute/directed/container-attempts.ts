@@ -5,6 +5,7 @@
 
 import { faultFamily } from '../../../nemesis/index.ts'
 import type { KeptTry, Tries } from '../../../reports/form-attempts.ts'
+import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import { ProcessLog } from '../../command-client/process-log.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
@@ -96,7 +97,8 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   onBegun?.(store.directory)
 
   // 2. Start the cluster, run the script on it, and remove it whatever happens.
-  const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, signal }
+  const onStall = (sentence: string) => observer.onMessage?.(`${formName(spec)} has stalled: ${sentence}`)
+  const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, onStall, signal }
   const log = new ProcessLog(store.path(CLIENT_LOGS))
   const clientWarnings = () => crashWarnings(log)
   const sharing = () => sharingOf(observer)

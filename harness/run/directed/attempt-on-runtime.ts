@@ -65,6 +65,8 @@ export type AttemptParts = HealAndReadParts & {
   readonly isConvicted?: () => boolean
   /** This is called before the closing reads of a form from outside. */
   readonly onClosing?: () => void
+  /** This is called as soon as a stall of the script is proved, since the closing reads of such a store may take minutes. */
+  readonly onStall?: (sentence: string) => void
 }
 
 export type AttemptTrace = {
@@ -122,6 +124,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
   if (watch && stops.length > 0) stops.push(...(yield* noteStall({ conductor, watch, members: members(), ops })))
+  if (watch?.stall?.status === 'found') parts.onStall?.(watch.stall.sentence)
   if (verbs.isArmed && notes.moments.every(({ sentence }) => sentence === undefined))
     tellSteps(verbs.runner.log.steps, tell)
   if (load !== undefined) yield* load.stop()

@@ -37,6 +37,7 @@ export type ContainerAttemptParts = Attempted & {
   /** This function reads the machine's monotonic clock, in nanoseconds. */
   readonly monotonicNs: () => bigint
   readonly onStep?: (text: string) => void
+  readonly onStall?: (sentence: string) => void
   readonly signal: AbortSignal
 }
 

@@ -13,7 +13,7 @@ export const [SURVIVES, ROLLED_BACK, LATER] = [
 /** With `asReal`, the forms treat the store as they treat real servers. */
 export function finished(
   name,
-  { disguise = () => ({}), scenario = {}, spec: more, seed = 1, asReal, ...options } = {},
+  { disguise = () => ({}), scenario = {}, spec: more, seed = 1, asReal, onStall, ...options } = {},
 ) {
   const [prepared] = prepareAttempts([name], { system: 'raft-kv', ...options }, seed)
   const { system, spec } = prepared
@@ -31,6 +31,7 @@ export function finished(
     spec: { ...spec, ...more },
     cluster,
     logged,
+    onStall,
     ...details,
   })
 }

@@ -116,7 +116,7 @@ describe('a store that commits nothing while packets are delayed', () => {
 
 describe('a stall', () => {
   /** After a minute of cuts, n2 stays cut off. From then on, the nodes in `silent` answer nothing, and the others refuse. */
-  function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay } = {}) {
+  function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay, onStall } = {}) {
     let [cutNs, isOver] = [Infinity, false]
     function* script(context) {
       const store = new Store(context)
@@ -148,7 +148,7 @@ describe('a stall', () => {
         real.wakeAt(real.nowNs() + ms * 1e6, () => done({ type: 'info', value: request.value }))
       },
     })
-    const { record, ops } = run(FORM, { script, disguise, recoveryTime: '20s' })
+    const { record, ops } = run(FORM, { script, disguise, onStall, recoveryTime: '20s' })
     const undelayed = ops.find(({ f, value }) => f === 'packet' && value.phase === 'healed')
     return { record, stall: record.stall, delayedSeconds: (undelayed?.time - cutNs) / 1e9 }
   }
@@ -163,6 +163,12 @@ describe('a stall', () => {
   it('ends a delay that only widens a race after 5 s, but no other', () => {
     expect(stalled({ delay: (store) => store.delay(['n1'], 30) }).delayedSeconds).toBeCloseTo(5.4, 0)
     expect(stalled({ delay: () => steps.delay({ n1: ['n3'] }, 30) }).delayedSeconds).toBeGreaterThan(20)
+  })
+
+  it('is told as soon as it is proved', () => {
+    const told = []
+    const { stall } = stalled({ onStall: (sentence) => told.push(sentence) })
+    expect(told).toEqual([stall.sentence])
   })
 
   it('names the faults in force and the last leader', () => {
