@@ -110,7 +110,10 @@ class ContainerWatch {
     const node = nodes.find((each) => [Actor.ID, Actor.Attributes.name].includes(containerOf(each)))
     const [key, atMs] = [`${Actor.ID} ${Action}`, timeNano / 1e6]
     if (node === undefined || atMs <= (this.#latest.get(key) ?? 0)) return
+    // Podman may report one exit twice, with different times. A container cannot exit again before it has started.
+    const isRepeated = Action !== 'start' && (this.#latest.get(key) ?? 0) > (this.#latest.get(`${Actor.ID} start`) ?? 0)
     this.#latest.set(key, atMs)
+    if (isRepeated) return
     if (Action === 'start') this.#follow(node.name, docker.getContainer(Actor.ID))
     else this.#tails.get(Actor.ID)?.noteExit(atMs)
     const { exitCode } = Actor.Attributes

@@ -152,6 +152,15 @@ describe('a watch of containers', () => {
     },
   )
 
+  it('reports an exit once if the engine tells it twice', async () => {
+    const { engine, watch, opened } = await start()
+    const [starts, exits] = [watch({ on: 'start' }), watch({ on: 'exit' })]
+    await opened(1)
+    for (const action of ['die', 'die', 'start', 'die', 'start']) engine.change(action, 'first')
+    await expect.poll(() => starts.length, WAIT).toBe(2)
+    expect(exits).toHaveLength(2)
+  })
+
   it('reports a line that the server left unfinished, and does not join it to the next', async () => {
     const { engine, watch, opened } = await start()
     const events = watch()
