@@ -4,7 +4,7 @@ import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
-import { EnvironmentError, invariant, messageOf, UsageError } from '../../core/errors.ts'
+import { EnvironmentError, HarnessError, invariant, messageOf } from '../../core/errors.ts'
 import {
   type AttemptSpec,
   ELECTION_MS,
@@ -30,6 +30,8 @@ import type { SimulatedOptions } from './simulated-attempts.ts'
 
 /** If the processors were in use for more than this share of an attempt, its races and measurements are not to be trusted. */
 const BUSY_SHARE = 0.85
+/** These errors end a long wait for the store. Only a busy machine can cause them, and a second try would wait as long again. */
+const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
 
 export type FormResult = {
   readonly attempts: FormAttempts
@@ -229,8 +231,7 @@ function resultOf({ form, attempts }: OpenForm): FormResult {
 
 /** Some forms never reach their situation on a correct store. Load is blamed for such a miss only if the machine was busy. */
 function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
-  // On a busy machine, even the first reads of a correct client may all time out.
-  if (error instanceof UsageError) return wasBusy && error.code === 'CLIENT_DOES_NOT_WORK'
+  if (error instanceof HarnessError && ERRORS_OF_WAITS.includes(error.code)) return wasBusy
   if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record
   if (record?.verdict !== 'unknown' || hasServerFinding(record)) return false

@@ -163,15 +163,16 @@ it('keeps a violation if a later attempt of the same form ends in an error', asy
 })
 
 it.each([
-  [0.99, undefined],
-  [0.5, 'CLIENT_DOES_NOT_WORK'],
-])('with the processors busy for %s of the time, reads that fail only beside others end in %s', async (share, code) => {
-  machine.busyShare = share
+  ['CLIENT_DOES_NOT_WORK', UsageError],
+  ['NOT_JOINED', EnvironmentError],
+])('tries a form again alone after %s only if the machine was busy', async (code, Kind) => {
   const resultOf = ({ atOnce }) => {
-    if (atOnce > 1) throw new UsageError('CLIENT_DOES_NOT_WORK', 'reads kept failing')
+    if (atOnce > 1) throw new Kind(code, 'the wait was in vain')
     return HELD
   }
   expect((await ran(FORMS.slice(0, 2), { jobs: 2 }, resultOf)).error?.code).toBe(code)
+  machine.busyShare = 0.99
+  expect((await ran(FORMS.slice(0, 2), { jobs: 2 }, resultOf)).error).toBeUndefined()
 })
 
 it('does not give up on a store whose leader was missed only on a busy machine', async () => {
