@@ -12,7 +12,7 @@ export type HttpAnswers = {
   readonly refused?: Signs
   /** The answers to a read of a key that holds nothing. The default is status 404. */
   readonly missing?: Signs
-  /** Paths into JSON answers, such as 'data.value'. The defaults are the whole body, 'term' and 'role'. */
+  /** Paths into JSON answers, such as 'data.value'. The defaults are the whole body, 'term', and 'role' or else 'state'. */
   readonly fields?: { readonly value?: string; readonly term?: string; readonly role?: string }
 }
 
@@ -42,7 +42,8 @@ export function completionOf(request: ClientRequest, status: number, body: strin
   if (request.f === 'read' && is(missing)) return { type: 'ok', value: null }
   if (status >= 300) return error()
   if (request.f === 'status') {
-    const [term, role] = [field(fields.term ?? 'term'), field(fields.role ?? 'role')]
+    const term = field(fields.term ?? 'term')
+    const role = fields.role === undefined ? (field('role') ?? field('state')) : field(fields.role)
     if (typeof term === 'number' && typeof role === 'string') return { type: 'ok', value: { term, role } }
     return error('the answer has no term or no role, so check `fields` of httpClient(); ')
   }

@@ -94,8 +94,9 @@ describe('httpClient', () => {
 
   it.each([
     ['{"term":3,"role":"Follower"}', {}, 'ok', { term: 3, role: 'Follower' }],
+    ['{"term":3,"state":"Follower"}', {}, 'ok', { term: 3, role: 'Follower' }],
     ['{"raft":{"t":"3"},"state":"Leader"}', { term: 'raft.t', role: 'state' }, 'ok', { term: 3, role: 'Leader' }],
-    ['{"term":3,"state":"Leader"}', {}, 'fail', null],
+    ['{"term":3,"mode":"Leader"}', {}, 'fail', null],
   ])('reads the status %s with the fields %j as %s', async (body, fields, type, value) => {
     const { invoke } = await storeThat(answering(200, body), { status: 'GET /status', fields, refused: ['Follower'] })
     expect(await invoke(STATUS)).toMatchObject({ type, value })

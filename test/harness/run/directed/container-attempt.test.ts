@@ -58,7 +58,7 @@ function scenario(
   }
 }
 
-function execute(directed: DirectedScenario, more = {}) {
+function execute(directed: DirectedScenario, more = {}, traits = {}, observer = {}) {
   const spec: AttemptSpec = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
@@ -69,8 +69,8 @@ function execute(directed: DirectedScenario, more = {}) {
     attempt: 1,
     ...more,
   }
-  const system = { ...etcd, raftLog: NOTATION_READER }
-  return executeAttempt({ scenario: directed, system, spec }, 'sample', root, {})
+  const system = { ...etcd, raftLog: NOTATION_READER, ...traits }
+  return executeAttempt({ scenario: directed, system, spec }, 'sample', root, observer)
 }
 
 /** Returns the first try, which runs on the given cluster. */
@@ -114,6 +114,15 @@ describe('the tries of an attempt', () => {
     const { record, directory } = await attempt(reading, { ...cluster, open })
     expect(record.warnings).toEqual([expect.stringContaining('1 of 1 client processes crashed')])
     expect(readFileSync(join(directory, 'clients/n1.log'), 'utf8')).toContain('broken')
+  })
+
+  it.each([
+    [{ reportsStatus: true }, true],
+    [{}, false],
+  ])('on a system with %j warn that no status showed a leader: %s', async (traits, warns) => {
+    const messages = []
+    await execute(scenario(sampleScript), {}, traits, { onMessage: (line) => messages.push(line) })
+    expect(messages.some((line) => line.includes('could not check the elections'))).toBe(warns)
   })
 
   it('say if a clock fault may have missed its node', async () => {
