@@ -141,10 +141,19 @@ export class RealForms {
   #hasRoomFor(next: PreparedAttempt): boolean {
     if (this.#running.keys().some(({ earlier }) => earlier !== undefined)) return false
     const forms = [next, ...this.#running.keys().map(({ open }) => open.form)]
+    return forms.every((form) => forms.length <= this.#jobsWith(form))
+  }
+
+  /** Returns how many clusters may run while this form does. */
+  #jobsWith(form: PreparedAttempt): number {
     // An optional form may be out of reach anyway, so the others do not wait for its first try.
-    const jobsOf = (form: PreparedAttempt) =>
-      runsAlone(form) && !form.spec.isOptional ? 1 : (this.#options.jobs ?? this.#room.get(form.spec.system) ?? 1)
-    return forms.every((form) => forms.length <= jobsOf(form))
+    if (runsAlone(form) && !form.spec.isOptional) return 1
+    if (this.#options.jobs !== undefined) return this.#options.jobs
+    const room = this.#room.get(form.spec.system) ?? 1
+    // An optional form that misses on a busy machine must run again, which costs more than leaving it half of the room.
+    // Those with a rank take that risk, so that the first bug comes early.
+    const { isOptional, rank } = traitsOf(form) ?? {}
+    return isOptional && rank === undefined ? Math.ceil(room / 2) : room
   }
 
   async #open(next: PreparedAttempt): Promise<OpenForm> {

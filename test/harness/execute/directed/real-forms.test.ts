@@ -69,6 +69,16 @@ it.each([
   expect(Math.max(...attempts.map(({ atOnce }) => atOnce))).toBe(most)
 })
 
+it.each([
+  [{}, 3],
+  [{ jobs: 5 }, 5],
+])('with the options %j and room for five clusters, runs at most %i while votes race', async (options, most) => {
+  roomFor.mockResolvedValue(5)
+  const { attempts } = await ran(FORMS, options)
+  const atOnce = (name) => attempts.find(({ spec }) => spec.form === name).atOnce
+  expect([atOnce('holders-crash'), atOnce('double-vote')]).toEqual([5, most])
+})
+
 it('takes one job if the user’s own command prepares each cluster', async () => {
   roomFor.mockResolvedValue(5)
   const attached = { compose: 'compose.yaml', before: './seed.sh' }
