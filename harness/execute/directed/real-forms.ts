@@ -57,8 +57,18 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
   return scenario.forms.find(({ name }) => name === spec.form)
 }
 
-function rankOf(form: PreparedAttempt): number {
-  return traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
+/**
+ * An optional form runs again if it misses on a busy machine, which costs more than to run it last, beside fewer clusters. A form with
+ * a rank takes that risk, so that the first bug comes early. A form that runs alone is repeated after any miss.
+ */
+function needsCalm(form: PreparedAttempt): boolean {
+  const { isOptional = false, rank } = traitsOf(form) ?? {}
+  return isOptional && rank === undefined && !runsAlone(form)
+}
+
+function inStartingOrder(a: PreparedAttempt, b: PreparedAttempt): number {
+  const rankOf = (form: PreparedAttempt) => traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
+  return rankOf(a) - rankOf(b) || Number(needsCalm(a)) - Number(needsCalm(b))
 }
 
 export function runsAlone(form: PreparedAttempt): boolean {
@@ -121,7 +131,7 @@ export class RealForms {
     if (this.#isStopped) return undefined
     const { repeat } = this.#options
     const unfinished = this.#latest && this.#latest.begun < repeat ? this.#latest : undefined
-    const [first] = [...this.#waiting].sort((a, b) => rankOf(a) - rankOf(b))
+    const [first] = [...this.#waiting].sort(inStartingOrder)
     const next = unfinished?.form ?? first
     if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
     if (!this.#hasRoomFor(next)) return undefined
@@ -150,10 +160,7 @@ export class RealForms {
     if (runsAlone(form) && !form.spec.isOptional) return 1
     if (this.#options.jobs !== undefined) return this.#options.jobs
     const room = this.#room.get(form.spec.system) ?? 1
-    // An optional form that misses on a busy machine must run again, which costs more than leaving it half of the room.
-    // Those with a rank take that risk, so that the first bug comes early.
-    const { isOptional, rank } = traitsOf(form) ?? {}
-    return isOptional && rank === undefined ? Math.ceil(room / 2) : room
+    return needsCalm(form) ? Math.ceil(room / 2) : room
   }
 
   async #open(next: PreparedAttempt): Promise<OpenForm> {
@@ -264,9 +271,8 @@ function stallsIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'earlierStalls
   return earlierStalls.length === 0 ? {} : { earlierStalls }
 }
 
-/** An election that was timed on a busy machine seems longer than it is. */
+/** Load and split votes only make an election seem longer than it is, so the shortest one counts. */
 function electionIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'electionMs'> {
-  const calm = recordsOf(ended.filter(({ wasBusy }) => !wasBusy))
-  const [electionMs] = calm.flatMap(({ story }) => story?.numbers?.[ELECTION_MS] ?? [])
-  return electionMs === undefined ? {} : { electionMs }
+  const timed = recordsOf(ended).flatMap(({ story }) => story?.numbers?.[ELECTION_MS] ?? [])
+  return timed.length === 0 ? {} : { electionMs: Math.min(...timed) }
 }
