@@ -122,26 +122,21 @@ it('reports a missed form as it is if a violation stops the command before its t
   expect([attempts.length, ended.length]).toEqual([2, 2])
 })
 
-it.each([
-  [0.5, 225],
-  [0.95, undefined],
-])(
-  'with the processors busy for %s of the time, a later form gets the election timeout %s',
-  async (share, timeoutMs) => {
-    machine.busyShare = share
-    const measured = { ...HELD, story: { moments: [], numbers: { 'election-ms': 225 } } }
-    const { attempts } = await ran(named('late-replies', 'late-vote'), { jobs: 1 }, () => measured)
-    expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, timeoutMs])
-  },
-)
+it('gives a later form the shortest election timeout that an earlier one has measured', async () => {
+  const timeouts = [225, 400]
+  const measured = () => ({ ...HELD, story: { moments: [], numbers: { 'election-ms': timeouts.shift() } } })
+  const { attempts } = await ran(named('leader-steps-down', 'late-replies', 'late-vote'), { jobs: 1 }, measured)
+  expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, 225, 225])
+})
 
 it('always repeats alone a form that needs the machine to itself', async () => {
   const { attempts } = await ran(named('late-vote', 'figure-8-backlog'), { jobs: 2 }, () => ({
     ...MISSED,
     triesMax: 1,
   }))
-  expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`).slice(1)).toEqual([
+  expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`)).toEqual([
     'figure-8-backlog 2',
+    'late-vote 2',
     'figure-8-backlog 1',
   ])
 })
