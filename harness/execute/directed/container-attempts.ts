@@ -5,6 +5,7 @@
 
 import { faultFamily } from '../../../nemesis/index.ts'
 import type { KeptTry, Tries } from '../../../reports/form-attempts.ts'
+import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import { ProcessLog } from '../../command-client/process-log.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
@@ -32,6 +33,10 @@ import { ownVersions } from '../version.ts'
 import { Waits } from '../waits.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
+
+/** A form that fails for another reason would not mention this, and the user would take the elections for checked. */
+const NO_STATUS =
+  "warning: no node's status showed a leader, so a form could not check the elections. Its page says why."
 
 export type RealAttempt = PreparedAttempt &
   Pick<ClusterNeeds, 'images' | 'spare'> & {
@@ -96,7 +101,8 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   onBegun?.(store.directory)
 
   // 2. Start the cluster, run the script on it, and remove it whatever happens.
-  const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, signal }
+  const onStall = (sentence: string) => observer.onMessage?.(`${formName(spec)} has stalled: ${sentence}`)
+  const parts = { scenario, system, spec, store, raftLog: system.raftLog, canDelay, onStep, onStall, signal }
   const log = new ProcessLog(store.path(CLIENT_LOGS))
   const clientWarnings = () => crashWarnings(log)
   const sharing = () => sharingOf(observer)
@@ -120,6 +126,8 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   onStep('judging')
   const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
+  if (record.results.some(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown'))
+    observer.onMessage?.(NO_STATUS)
   return { record, folder: displayPath(store.directory) }
 }
 

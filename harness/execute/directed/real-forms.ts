@@ -4,7 +4,7 @@ import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
-import { EnvironmentError, invariant, messageOf } from '../../core/errors.ts'
+import { EnvironmentError, HarnessError, invariant, messageOf } from '../../core/errors.ts'
 import {
   type AttemptSpec,
   ELECTION_MS,
@@ -30,6 +30,8 @@ import type { SimulatedOptions } from './simulated-attempts.ts'
 
 /** If the processors were in use for more than this share of an attempt, its races and measurements are not to be trusted. */
 const BUSY_SHARE = 0.85
+/** These errors end a long wait for the store. Only a busy machine can cause them, and a second try would wait as long again. */
+const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
 
 export type FormResult = {
   readonly attempts: FormAttempts
@@ -55,6 +57,20 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
   return scenario.forms.find(({ name }) => name === spec.form)
 }
 
+/**
+ * An optional form runs again if it misses on a busy machine, which costs more than to run it last, beside fewer clusters. A form with
+ * a rank takes that risk, so that the first bug comes early. A form that runs alone is repeated after any miss.
+ */
+function needsCalm(form: PreparedAttempt): boolean {
+  const { isOptional = false, rank } = traitsOf(form) ?? {}
+  return isOptional && rank === undefined && !runsAlone(form)
+}
+
+function inStartingOrder(a: PreparedAttempt, b: PreparedAttempt): number {
+  const rankOf = (form: PreparedAttempt) => traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
+  return rankOf(a) - rankOf(b) || Number(needsCalm(a)) - Number(needsCalm(b))
+}
+
 export function runsAlone(form: PreparedAttempt): boolean {
   return form.system.runtime !== 'sim' && traitsOf(form)?.runsAlone === true
 }
@@ -73,6 +89,8 @@ export class RealForms {
   readonly #shared = new Set<Turn>()
   readonly #toRepeatAlone: EndedTurn[] = []
   readonly #ended: EndedTurn[] = []
+  /** The forms of which some attempts have ended, but not all. An error or a violation may keep the rest from running. */
+  readonly #unreported = new Set<OpenForm>()
   readonly #checked = new Set<string>()
   readonly #images = new Map<string, ClusterImages | undefined>()
   /** How many clusters of each system fit on the engine. A system counts as heavy until its first cluster is weighed. */
@@ -102,6 +120,7 @@ export class RealForms {
         else yield* this.#end(ended)
       }
       for (const ended of this.#toRepeatAlone) yield* this.#conclude(ended)
+      for (const open of this.#unreported) yield resultOf(open)
       if (this.#firstError !== undefined) throw this.#firstError
     } finally {
       await spare.close().catch((error: unknown) => this.#observer.onMessage?.(`not removed: ${messageOf(error)}`))
@@ -112,8 +131,8 @@ export class RealForms {
     if (this.#isStopped) return undefined
     const { repeat } = this.#options
     const unfinished = this.#latest && this.#latest.begun < repeat ? this.#latest : undefined
-    const waiting = [...this.#waiting]
-    const next = unfinished?.form ?? waiting.find((form) => traitsOf(form)?.runsEarly) ?? waiting[0]
+    const [first] = [...this.#waiting].sort(inStartingOrder)
+    const next = unfinished?.form ?? first
     if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
     if (!this.#hasRoomFor(next)) return undefined
     const open = unfinished ?? (await this.#open(next))
@@ -132,10 +151,16 @@ export class RealForms {
   #hasRoomFor(next: PreparedAttempt): boolean {
     if (this.#running.keys().some(({ earlier }) => earlier !== undefined)) return false
     const forms = [next, ...this.#running.keys().map(({ open }) => open.form)]
+    return forms.every((form) => forms.length <= this.#jobsWith(form))
+  }
+
+  /** Returns how many clusters may run while this form does. */
+  #jobsWith(form: PreparedAttempt): number {
     // An optional form may be out of reach anyway, so the others do not wait for its first try.
-    const jobsOf = (form: PreparedAttempt) =>
-      runsAlone(form) && !form.spec.isOptional ? 1 : (this.#options.jobs ?? this.#room.get(form.spec.system) ?? 1)
-    return forms.every((form) => forms.length <= jobsOf(form))
+    if (runsAlone(form) && !form.spec.isOptional) return 1
+    if (this.#options.jobs !== undefined) return this.#options.jobs
+    const room = this.#room.get(form.spec.system) ?? 1
+    return needsCalm(form) ? Math.ceil(room / 2) : room
   }
 
   async #open(next: PreparedAttempt): Promise<OpenForm> {
@@ -197,7 +222,7 @@ export class RealForms {
 
   *#conclude({ turn, tries: last, error }: EndedTurn): Generator<FormResult> {
     const { repeat, stopOnViolation } = this.#options
-    const { form, attempts, begun } = turn.open
+    const { attempts, begun } = turn.open
     if (error !== undefined) {
       this.#firstError ??= error
       this.#isStopped = true
@@ -209,13 +234,20 @@ export class RealForms {
       warnOfUnwritten(folder, writeJunitOfEarlierTry(folder, record), this.#observer)
     attempts.push(tries)
     if (stopOnViolation && tries.at(-1)?.record.verdict === 'invalid') this.#isStopped = true
-    if (attempts.length === begun && (begun === repeat || this.#isStopped))
-      yield { attempts: formOf(form.spec, attempts), json: attempts.map((each) => each.map(({ record }) => record)) }
+    this.#unreported.add(turn.open)
+    if (attempts.length < begun || (begun < repeat && !this.#isStopped)) return
+    this.#unreported.delete(turn.open)
+    yield resultOf(turn.open)
   }
+}
+
+function resultOf({ form, attempts }: OpenForm): FormResult {
+  return { attempts: formOf(form.spec, attempts), json: attempts.map((each) => each.map(({ record }) => record)) }
 }
 
 /** Some forms never reach their situation on a correct store. Load is blamed for such a miss only if the machine was busy. */
 function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
+  if (error instanceof HarnessError && ERRORS_OF_WAITS.includes(error.code)) return wasBusy
   if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record
   if (record?.verdict !== 'unknown' || hasServerFinding(record)) return false
@@ -239,9 +271,8 @@ function stallsIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'earlierStalls
   return earlierStalls.length === 0 ? {} : { earlierStalls }
 }
 
-/** An election that was timed on a busy machine seems longer than it is. */
+/** Load and split votes only make an election seem longer than it is, so the shortest one counts. */
 function electionIn(ended: readonly EndedTurn[]): Pick<AttemptSpec, 'electionMs'> {
-  const calm = recordsOf(ended.filter(({ wasBusy }) => !wasBusy))
-  const [electionMs] = calm.flatMap(({ story }) => story?.numbers?.[ELECTION_MS] ?? [])
-  return electionMs === undefined ? {} : { electionMs }
+  const timed = recordsOf(ended).flatMap(({ story }) => story?.numbers?.[ELECTION_MS] ?? [])
+  return timed.length === 0 ? {} : { electionMs: Math.min(...timed) }
 }

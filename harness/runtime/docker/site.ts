@@ -4,6 +4,7 @@
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../core/errors.ts'
+import type { ProcessIdentity } from '../host/process-identity.ts'
 import { createNetwork, type EngineNetwork } from './cluster-network.ts'
 import { execIn } from './exec.ts'
 import { allDone } from './in-turn.ts'
@@ -11,7 +12,7 @@ import { CLUSTER_LABEL, clusterLabels, type Labels } from './labels.ts'
 import { helperName } from './node.ts'
 import { findClusters } from './reaping/found-clusters.ts'
 import { createLease, type Lease } from './reaping/lease.ts'
-import { removeCluster } from './reaping/reaper.ts'
+import { removeCluster, removeClusters } from './reaping/reaper.ts'
 import { prefixOf } from './run-name.ts'
 
 /** Prints all that a fault or a server can leave in a helper's namespace, or in the files that the server shares with it. */
@@ -42,17 +43,17 @@ export class Site {
   readonly run: string
   readonly labels: Labels
   readonly #docker: Docker
-  readonly #isReusable: boolean
+  readonly #keepsHelpers: boolean
   readonly #helpers = new Map<string, Helper>()
   #lease: Lease | undefined
   #taken: Promise<void> | undefined
   #network: EngineNetwork | undefined
 
-  constructor(docker: Docker, run: string, isReusable: boolean) {
+  constructor(docker: Docker, run: string, keepsHelpers: boolean, maker?: ProcessIdentity) {
     this.run = run
-    this.labels = clusterLabels(run)
+    this.labels = clusterLabels(run, maker)
     this.#docker = docker
-    this.#isReusable = isReusable
+    this.#keepsHelpers = keepsHelpers
   }
 
   /** Creates the lease before anything else. Its container starts meanwhile, and the caller must await `taken`. */
@@ -74,7 +75,7 @@ export class Site {
     const kept = this.#helpers.get(node)
     if (kept !== undefined) return kept.container
     const container = await start()
-    if (this.#isReusable) this.#helpers.set(node, { container, freshState: await outputOf(container, SHOW) })
+    if (this.#keepsHelpers) this.#helpers.set(node, { container, freshState: await outputOf(container, SHOW) })
     return container
   }
 
@@ -86,10 +87,10 @@ export class Site {
     const [cluster] = await findClusters(this.#docker, `${CLUSTER_LABEL}=${this.labels[CLUSTER_LABEL]}`)
     if (cluster?.lease !== 'held') return false
     const helperNames = [...this.#helpers.keys()].map((node) => helperName(prefixOf(this), node))
-    await allDone(
-      cluster.containers.filter(({ name }) => !helperNames.includes(name)).map(({ remove }) => remove(true)),
-    )
-    await allDone(cluster.volumes.map(({ remove }) => remove(true)))
+    const containers = cluster.containers.filter(({ name }) => !helperNames.includes(name))
+    const servers = { ...cluster, containers, leaseContainer: undefined, networks: [] }
+    const { failures } = await removeClusters([servers], 'always')
+    if (failures.length > 0) return false
     const areFresh = await allDone(
       [...this.#helpers.values()].map(
         async ({ container, freshState }) => (await outputOf(container, `${CLEAR}\n${SHOW}`)) === freshState,

@@ -1,6 +1,6 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { beforeEach, expect, it, vi } from 'vitest'
-import { EnvironmentError } from '../../../../harness/core/errors.ts'
+import { EnvironmentError, UsageError } from '../../../../harness/core/errors.ts'
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { getImages } from '../../../../harness/execute/prepare-cluster.ts'
@@ -49,8 +49,8 @@ async function ran(forms, options, resultOf = () => HELD) {
 
 it('begins with the forms that catch most, and runs every form once', async () => {
   const { attempts } = await ran(FORMS, { jobs: 1 })
-  const first = attempts.slice(0, 4).map(({ spec }) => spec.form)
-  expect(first).toEqual(['first-read', 'holders-crash', 'leader-alone', 'longer-older-log'])
+  const first = attempts.slice(0, 5).map(({ spec }) => spec.form)
+  expect(first).toEqual(['first-read', 'holders-crash', 'after-snapshot', 'longer-older-log', 'leader-returns'])
   expect(attempts).toHaveLength(FORMS.length)
 })
 
@@ -67,6 +67,16 @@ it.each([
   roomFor.mockResolvedValue(room)
   const { attempts } = await ran(FORMS.slice(0, 6), options)
   expect(Math.max(...attempts.map(({ atOnce }) => atOnce))).toBe(most)
+})
+
+it.each([
+  [{}, 3],
+  [{ jobs: 5 }, 5],
+])('with the options %j and room for five clusters, runs at most %i while votes race', async (options, most) => {
+  roomFor.mockResolvedValue(5)
+  const { attempts } = await ran(FORMS, options)
+  const atOnce = (name) => attempts.find(({ spec }) => spec.form === name).atOnce
+  expect([atOnce('holders-crash'), atOnce('double-vote')]).toEqual([5, most])
 })
 
 it('takes one job if the user’s own command prepares each cluster', async () => {
@@ -112,26 +122,21 @@ it('reports a missed form as it is if a violation stops the command before its t
   expect([attempts.length, ended.length]).toEqual([2, 2])
 })
 
-it.each([
-  [0.5, 225],
-  [0.95, undefined],
-])(
-  'with the processors busy for %s of the time, a later form gets the election timeout %s',
-  async (share, timeoutMs) => {
-    machine.busyShare = share
-    const measured = { ...HELD, story: { moments: [], numbers: { 'election-ms': 225 } } }
-    const { attempts } = await ran(named('late-replies', 'late-vote'), { jobs: 1 }, () => measured)
-    expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, timeoutMs])
-  },
-)
+it('gives a later form the shortest election timeout that an earlier one has measured', async () => {
+  const timeouts = [225, 400]
+  const measured = () => ({ ...HELD, story: { moments: [], numbers: { 'election-ms': timeouts.shift() } } })
+  const { attempts } = await ran(named('leader-steps-down', 'late-replies', 'late-vote'), { jobs: 1 }, measured)
+  expect(attempts.map(({ spec }) => spec.electionMs)).toEqual([undefined, 225, 225])
+})
 
 it('always repeats alone a form that needs the machine to itself', async () => {
   const { attempts } = await ran(named('late-vote', 'figure-8-backlog'), { jobs: 2 }, () => ({
     ...MISSED,
     triesMax: 1,
   }))
-  expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`).slice(1)).toEqual([
+  expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`)).toEqual([
     'figure-8-backlog 2',
+    'late-vote 2',
     'figure-8-backlog 1',
   ])
 })
@@ -150,6 +155,29 @@ it('keeps what the other jobs find if an error recurs alone, and begins no more 
   const resultOf = ({ spec }) => (spec.form === 'first-read' ? notReady() : { verdict: 'invalid', outcome: 'violated' })
   const { attempts, ended, error } = await ran(FORMS, { jobs: 3 }, resultOf)
   expect([attempts.length, ended.length, error.code]).toEqual([4, 2, 'NOT_READY'])
+})
+
+it('keeps a violation if a later attempt of the same form ends in an error', async () => {
+  let attempts = 0
+  const resultOf = () => (++attempts === 1 ? { verdict: 'invalid', outcome: 'violated' } : notReady())
+  const { ended, error } = await ran(FORMS.slice(0, 1), { jobs: 1, repeat: 3 }, resultOf)
+  expect([ended.map(({ json }) => json.flat().map(({ verdict }) => verdict)), error.code]).toEqual([
+    [['invalid']],
+    'NOT_READY',
+  ])
+})
+
+it.each([
+  ['CLIENT_DOES_NOT_WORK', UsageError],
+  ['NOT_JOINED', EnvironmentError],
+])('tries a form again alone after %s only if the machine was busy', async (code, Kind) => {
+  const resultOf = ({ atOnce }) => {
+    if (atOnce > 1) throw new Kind(code, 'the wait was in vain')
+    return HELD
+  }
+  expect((await ran(FORMS.slice(0, 2), { jobs: 2 }, resultOf)).error?.code).toBe(code)
+  machine.busyShare = 0.99
+  expect((await ran(FORMS.slice(0, 2), { jobs: 2 }, resultOf)).error).toBeUndefined()
 })
 
 it('does not give up on a store whose leader was missed only on a busy machine', async () => {

@@ -95,9 +95,28 @@ describe('members whose files show no write', () => {
   })
 })
 
+describe('a store that commits nothing while packets are delayed', () => {
+  function disguise(real) {
+    let isDelayed = false
+    function perform(step) {
+      if (step.port === 'quality') isDelayed = !isDelayed
+      return real.ports.perform(step)
+    }
+    return { ...answering((answer) => (isDelayed ? FAILED : answer))(real), ports: { ...real.ports, perform } }
+  }
+
+  it('ends figure-8-backlog long before the usual 90 s, and is not called stalled', () => {
+    const { record, ops } = run('uncommitted-write-on-majority:figure-8-backlog', { disguise })
+    const delays = ops.filter(({ f }) => f === 'packet')
+    expect([record.verdict, record.stall]).toEqual(['unknown', undefined])
+    expect(record.stopped).toContain('a write succeeded without that delay')
+    expect((delays.at(-1).time - delays[0].time) / 1e9).toBeLessThan(30)
+  })
+})
+
 describe('a stall', () => {
   /** After a minute of cuts, n2 stays cut off. From then on, the nodes in `silent` answer nothing, and the others refuse. */
-  function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay } = {}) {
+  function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay, onStall } = {}) {
     let [cutNs, isOver] = [Infinity, false]
     function* script(context) {
       const store = new Store(context)
@@ -129,7 +148,7 @@ describe('a stall', () => {
         real.wakeAt(real.nowNs() + ms * 1e6, () => done({ type: 'info', value: request.value }))
       },
     })
-    const { record, ops } = run(FORM, { script, disguise, recoveryTime: '20s' })
+    const { record, ops } = run(FORM, { script, disguise, onStall, recoveryTime: '20s' })
     const undelayed = ops.find(({ f, value }) => f === 'packet' && value.phase === 'healed')
     return { record, stall: record.stall, delayedSeconds: (undelayed?.time - cutNs) / 1e9 }
   }
@@ -144,6 +163,12 @@ describe('a stall', () => {
   it('ends a delay that only widens a race after 5 s, but no other', () => {
     expect(stalled({ delay: (store) => store.delay(['n1'], 30) }).delayedSeconds).toBeCloseTo(5.4, 0)
     expect(stalled({ delay: () => steps.delay({ n1: ['n3'] }, 30) }).delayedSeconds).toBeGreaterThan(20)
+  })
+
+  it('is told as soon as it is proved', () => {
+    const told = []
+    const { stall } = stalled({ onStall: (sentence) => told.push(sentence) })
+    expect(told).toEqual([stall.sentence])
   })
 
   it('names the faults in force and the last leader', () => {
