@@ -17,6 +17,7 @@ const TAIL_ENTRIES = 140
 const BACKLOG = 3 * TAIL_ENTRIES
 const [RIVAL, END_OF_BACKLOG] = [TAIL - 1, TAIL - 2]
 const ELECTION_MS = 30_000
+/** Under the delay, the first write gets this long, or this many election timeouts if that is more. */
 const DELAYED_MS_MIN = 10_000
 const DELAYED_TIMEOUTS = 20
 const ASK_MS = 300
@@ -35,6 +36,7 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   // The delay comes before the cuts, so that it can be measured.
   const isDelayed = hasBacklog && store.abilities?.canDelay === true
   if (isDelayed) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
+  // A simulated seed keeps its longer wait.
   const isReallyDelayed = isDelayed && !store.abilities?.isSimulated
   const { leader: old } = yield* opening(store, guess, isReallyDelayed ? delayedPatienceMs(timeoutMs) : PATIENCE_MS)
   const setup = { old, rival, voter, delayMs }

@@ -28,9 +28,9 @@ import { executeAttempt, type RealAttempt } from './container-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import type { SimulatedOptions } from './simulated-attempts.ts'
 
-/** If the processors were in use for more than this share of an attempt, its races and measurements are not to be trusted. */
+/** If the processors were in use for more than this share of an attempt, its races are not to be trusted. */
 const BUSY_SHARE = 0.85
-/** These errors end a long wait for the store. Only a busy machine can cause them, and a second try would wait as long again. */
+/** These errors end a long wait for the store, which a second try would repeat. Other jobs are blamed only if the machine was busy. */
 const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
 
 export type FormResult = {
@@ -58,8 +58,8 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
 }
 
 /**
- * An optional form runs again if it misses on a busy machine, which costs more than to run it last, beside fewer clusters. A form with
- * a rank takes that risk, so that the first bug comes early. A form that runs alone is repeated after any miss.
+ * Returns true if the form should run last, beside fewer clusters. That is cheaper than the second try after a miss on a busy machine.
+ * A form with a rank takes that risk, so that the first bug comes early, and one that runs alone is repeated after any miss.
  */
 function needsCalm(form: PreparedAttempt): boolean {
   const { isOptional = false, rank } = traitsOf(form) ?? {}
