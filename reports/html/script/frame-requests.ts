@@ -43,13 +43,13 @@ function withTimelyAnswer(
 ): readonly RecordedStep[] {
   const completion = clientOpAt(history, tested === undefined ? undefined : history?.columns.pair[tested])
   if (completion === undefined) return steps
-  const told = steps.findIndex(({ answers }) => answers.some(({ op }) => op === tested))
-  const due = steps.findIndex(({ answers }) => answers.some(({ op }) => op > completion.index))
-  if (due < 0 || due >= told) return steps
-  const moved = steps[told]?.answers.filter(({ op }) => op === tested) ?? []
+  const recordedStep = steps.findIndex(({ answers }) => answers.some(({ op }) => op === tested))
+  const dueStep = steps.findIndex(({ answers }) => answers.some(({ op }) => op > completion.index))
+  if (dueStep < 0 || dueStep >= recordedStep) return steps
+  const moved = steps[recordedStep]?.answers.filter(({ op }) => op === tested) ?? []
   return steps.map((step, i) => {
-    if (i === due) return { ...step, answers: [...moved, ...step.answers] }
-    return i === told ? { ...step, answers: step.answers.filter(({ op }) => op !== tested) } : step
+    if (i === dueStep) return { ...step, answers: [...moved, ...step.answers] }
+    return i === recordedStep ? { ...step, answers: step.answers.filter(({ op }) => op !== tested) } : step
   })
 }
 

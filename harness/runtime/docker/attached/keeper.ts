@@ -44,6 +44,7 @@ export class Keeper {
     const answered = once(this.#process, 'message', { signal: ended.signal })
     const exited = () => ended.abort()
     this.#process.once('exit', exited)
+    this.#process.channel?.ref() // After an earlier call, Node would otherwise exit before the keeper answers.
     try {
       await this.#send({ watch: attachment })
       await answered

@@ -15,7 +15,6 @@ export class ProjectSite extends Site {
   hasImages = false
   readonly #docker: Docker
   readonly #keeper: Keeper
-  #watched: Promise<void> | undefined
   #network: EngineNetwork | undefined
 
   constructor(docker: Docker, run: string) {
@@ -30,9 +29,8 @@ export class ProjectSite extends Site {
   async open(helperImage: string, tags: readonly string[]): Promise<EngineNetwork & { readonly lease: Lease }> {
     const { labels } = this
     const { lease, taken } = await this.lease(helperImage)
-    // The keeper is told only once. Nothing would keep this process alive while it waited for a second answer.
-    this.#watched ??= this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
-    await Promise.all([this.#watched, taken])
+    const watched = this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
+    await Promise.all([watched, taken])
     this.#network ??= await createNetwork(this.#docker, this.name, { ...labels, [TAGS_LABEL]: tags.join() }, 'internal')
     return { ...this.#network, lease }
   }

@@ -165,10 +165,10 @@ describe('a stall', () => {
     expect(stalled({ delay: () => steps.delay({ n1: ['n3'] }, 30) }).delayedSeconds).toBeGreaterThan(20)
   })
 
-  it('is told as soon as it is proved', () => {
-    const told = []
-    const { stall } = stalled({ onStall: (sentence) => told.push(sentence) })
-    expect(told).toEqual([stall.sentence])
+  it('is reported as soon as it is proved', () => {
+    const reported = []
+    const { stall } = stalled({ onStall: (sentence) => reported.push(sentence) })
+    expect(reported).toEqual([stall.sentence])
   })
 
   it('names the faults in force and the last leader', () => {

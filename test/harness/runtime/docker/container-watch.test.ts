@@ -152,7 +152,7 @@ describe('a watch of containers', () => {
     },
   )
 
-  it('reports an exit once if the engine tells it twice', async () => {
+  it('reports an exit once if the engine sends its event twice', async () => {
     const { engine, watch, opened } = await start()
     const [starts, exits] = [watch({ on: 'start' }), watch({ on: 'exit' })]
     await opened(1)
