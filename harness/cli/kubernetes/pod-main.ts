@@ -3,7 +3,6 @@
  * are made in child processes, so that results keep flowing while a run computes.
  */
 import { createReadStream, lstatSync, mkdirSync, readdirSync } from 'node:fs'
-import { flushCompileCache } from 'node:module'
 import { Socket } from 'node:net'
 import { join, relative, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -59,7 +58,6 @@ async function run({ path, options, schedule, earlier, identity }: PodOrder): Pr
   await send({
     message: `shard ${shardText(schedule.shard)} ${earlier.length > 0 ? `continues after ${counted(earlier.length, 'run')}` : 'begins'}`,
   })
-  flushCompileCache() // In a clone, each job would otherwise strip the types of all sources again.
   const runInJob = followed(runnerInJobs(path, options, identity))
   let sending: Promise<unknown> = Promise.resolve()
   const onEntry = (entry: JournalEntry) => {
