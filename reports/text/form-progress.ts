@@ -1,8 +1,9 @@
 /** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
+import type { Verdict } from '../../harness/core/verdict.ts'
 import { findingsOf, textOf } from '../diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../form-attempts.ts'
-import { asSentence, wrapped } from '../format.ts'
+import { asSentence, counted, wrapped } from '../format.ts'
 import { findingOf, formName, resultOf } from '../guarantee-cases.ts'
 import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 
@@ -20,6 +21,13 @@ export function formProgress(form: FormAttempts, done: number, all: number): str
   ]
   const lines = paragraphs.flatMap((paragraph) => wrapped(paragraph, WIDTH - INDENT.length))
   return [headline, ...lines, `report: ${form.shown.folder}/report.html`].join(`\n${INDENT}`)
+}
+
+/** The closing table is longer than a screen, so this count follows it. `all` includes the forms that did not run. */
+export function formsCount(forms: readonly FormAttempts[], all: number): string {
+  const having = (verdict: Verdict) => forms.filter((form) => resultOf(form).verdict === verdict).length
+  const [held, failed] = [having('valid'), having('invalid')]
+  return `Of ${counted(all, 'form')}, ${held} held, ${failed} failed and ${all - held - failed} gave no verdict.`
 }
 
 /** One form is little evidence, and the diagnosis at the end may choose otherwise. Of several failures, each gets its own cause. */

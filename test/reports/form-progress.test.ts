@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../harness/execute/directed/run-forms.ts'
-import { formProgress } from '../../reports/text/form-progress.ts'
+import { formProgress, formsCount } from '../../reports/text/form-progress.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 
 async function progressOf(set, change = (attempts) => attempts, form = 'holders-crash') {
   const forms = prepareAttempts([`committed-write-survives:${form}`], { system: 'raft-kv', set, seed: '1' }, 1)
   const [{ attempts }] = await Array.fromAsync(runForms(forms, { repeat: 1, out: temporaryFolder() }, {}))
-  return { text: formProgress(change(attempts), 2, 21), folder: attempts.shown.folder }
+  return { text: formProgress(change(attempts), 2, 21), folder: attempts.shown.folder, attempts }
 }
 
 it('a form that has failed prints its finding, its cause and its page at once', async () => {
@@ -38,4 +38,11 @@ it('a form with a stale read and a stall names the cause of each, and calls no g
 
 it('a form that has held prints one line', async () => {
   expect((await progressOf([])).text).toBe('2/21  committed-write-survives:holders-crash: guarantee held')
+})
+
+it('the closing count gives no verdict to a form that did not run', async () => {
+  const [held, failed] = [await progressOf([]), await progressOf(['bug=ack-on-leader-write'])]
+  expect(formsCount([held.attempts, held.attempts, failed.attempts], 7)).toBe(
+    'Of 7 forms, 2 held, 1 failed and 4 gave no verdict.',
+  )
 })

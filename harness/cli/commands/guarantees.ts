@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { diagnosisOfForms, type RaftDiagnosis } from '../../../reports/diagnosis/raft-diagnosis.ts'
 import { comparedWith, type FormAttempts, formOf, foundIn, type Tries } from '../../../reports/form-attempts.ts'
 import { formName, type LeftOutForm, resultOf } from '../../../reports/guarantee-cases.ts'
-import { formProgress } from '../../../reports/text/form-progress.ts'
+import { formProgress, formsCount } from '../../../reports/text/form-progress.ts'
 import { formsTable, formText } from '../../../reports/text/guarantees.ts'
 import {
   GUARANTEES_FILE,
@@ -180,9 +180,11 @@ function publish(
     const reported = prepared.flatMap((each) => reportedForm(each, all))
     const failed = writeGuaranteesPage(options.out, { forms: reported, leftOut, startedAt, historyOf: storedHistory })
     warnOfUnwritten(options.out, failed, MESSAGES)
-    if (options.json !== true) printColoured(formsTable(reported, colour, leftOut))
-    if (options.json !== true && failed.length === 0)
-      print(`\nreport: ${displayPath(join(options.out, GUARANTEES_FILE))}\n`)
+    if (options.json !== true) {
+      printColoured(formsTable(reported, colour, leftOut))
+      print(`\n${formsCount(all, prepared.length)}\n`)
+      if (failed.length === 0) print(`report: ${displayPath(join(options.out, GUARANTEES_FILE))}\n`)
+    }
   }
   if (options.json === true)
     print(

@@ -46,7 +46,7 @@ describe('directed scenarios on a list of systems', () => {
     const args = ['guarantees', 'minority-write-rolled-back', '--system', 'kafka, raft-kv,', '--out', out]
     const { exitCode, stdout, stderr } = await ordeal(args)
     expect(exitCode, stderr).toBe(0)
-    expect(stdout).toContain(`report: ${join(out, 'guarantees.html')}`)
+    expect(stdout).toContain(`held, 0 failed and 0 gave no verdict.\nreport: ${join(out, 'guarantees.html')}`)
     const page = readFileSync(join(out, 'guarantees.html'), 'utf8')
     const links = new Set([...page.matchAll(/href="([^"#]+)/g)].map(([, link]) => decodeURIComponent(link)))
     expect([...links].map((link) => existsSync(join(out, link)))).toEqual([true, true, true])
