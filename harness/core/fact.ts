@@ -35,6 +35,8 @@ export type Fact = {
   readonly symptom?: 'stale' | 'old-value' | 'missing' | 'doubled' | 'removed'
   /** Set if that read found no value at all, although several had been written. */
   readonly missesEarlierWrites?: true
+  /** Set if the lost write was acknowledged only after another write had replaced it. */
+  readonly isLateAnswer?: true
   /** Set if the check failed on an observed event, so that waiting longer could not have helped. The flag is not stored. */
   readonly isWitnessed?: true
 }

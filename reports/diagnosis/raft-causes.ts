@@ -74,7 +74,7 @@ export const CAUSES: Readonly<Record<string, RaftCause>> = {
     mistake:
       'A deposed leader acknowledges a write when its index is applied, although another entry was committed there.',
     rule: 'Only index and term together identify an entry, so compare both before answering (section 5.3).',
-    supports: ['answer-is-true', 'lost in deposed-leader-reads'],
+    supports: ['answer-is-true', 'lost in deposed-leader-reads', 'late-answer'],
     explains: ['lost', FIGURE_8, 'write-survives-late-reply', 'missing', 'stale-read'],
   },
   'unknown-as-failure': {
@@ -198,7 +198,7 @@ export const CAUSES: Readonly<Record<string, RaftCause>> = {
     mistake:
       'A node applies uncommitted entries: its commit index passes entries that the leader has not matched, or it applies them early.',
     rule: 'Set commitIndex to min(leaderCommit, index of the last new entry), and apply nothing beyond it (Figure 2, and section 5.3).',
-    supports: [...ROLLBACKS, 'write-is-invisible', 'cured-by-restart'],
+    supports: [...ROLLBACKS, 'write-is-invisible', 'cured-by-restart', 'snapshot-may-keep'],
     explains: [...REPAIRS, 'write-survives-late-reply'],
   },
   'wrong-match-index': {
@@ -218,6 +218,7 @@ export const CAUSES: Readonly<Record<string, RaftCause>> = {
       'no-write-served in figure-8-backlog',
     ],
     explains: LOSS,
+    contradicts: ['late-answer'],
   },
   'no-read-barrier': {
     mistake: 'A new leader answers reads before it has applied the entries of earlier terms.',

@@ -27,6 +27,8 @@ const OBSERVED: Readonly<Record<string, string>> = {
   'stalled-exit': 'a server that the majority needed exited',
   'cured-by-restart': 'the nodes had different states, and agreed after a restart',
   'survives-restart': 'the nodes had different states, even after a restart',
+  'snapshot-may-keep': 'a snapshot may have kept a wrong state through the restart',
+  'late-answer': 'the write was acknowledged only after another one had replaced it',
   'two-leaders': 'two nodes led the same term',
   'term-went-back': 'a node served in a term below one that it had led',
   'in-files': 'the lost write had reached the files of a majority',
@@ -112,10 +114,13 @@ function failuresOf(
 }
 
 function circumstancesOf(
-  { story, divergence, stall, violations }: ScriptRecord,
+  { plan, story, divergence, stall, violations }: ScriptRecord,
   refuted: readonly Fact[],
 ): readonly string[] {
   const names: string[] = divergence === undefined ? [] : [divergence]
+  // Nothing shows whether a real server, which has no seed, has taken a snapshot.
+  if (divergence === 'survives-restart' && plan.seed === undefined) names.push('snapshot-may-keep')
+  if (refuted.some(({ isLateAnswer }) => isLateAnswer)) names.push('late-answer')
   if (stall?.sign && violations?.includes('no-write-served')) names.push(`stalled-${stall.sign}`)
   // These two facts follow a kill of the leader, after which a node with all writes meets one that has none.
   const failover = refuted.find(({ name }) => name === 'write-survives-leader' || name === 'write-survives-restart')

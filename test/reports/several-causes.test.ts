@@ -35,6 +35,13 @@ describe('a stall beside a bug that damages data', () => {
   })
 })
 
+it('a state that survives a restart of real servers may come from a snapshot of entries that were applied too early', () => {
+  const differing = { ...refuted('leaders-agree'), divergence: 'survives-restart' }
+  const simulated = { ...differing, plan: { system: 'store', scenario: 's', form: 'a', seed: 1 } }
+  expect(diagnosis(failed('a', differing)).causes).toEqual(['conflict-not-truncated', 'uncommitted-applied'])
+  expect(diagnosis(failed('a', simulated)).causes).toEqual(['conflict-not-truncated'])
+})
+
 describe('a loss in a form that gives no evidence for the named cause', () => {
   it('is set apart, with the cause that it points to', () => {
     const { causes, text } = diagnosis(failed('a', DIRTY_READ), failed('b', lost('write-survives-late-vote')))

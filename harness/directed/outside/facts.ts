@@ -195,14 +195,16 @@ function appliesOnce({ own: [read] }: Given): Ruling {
 /** The write may appear late, because its leader can send it again. But it must stay once a client has learnt of it. */
 function staysOnceShown({ own, write }: Given): Ruling {
   const signs = [write, ...own.filter(({ completion }) => seenBy(completion) === NEW)]
-  for (const read of own.filter((each) => !signs.includes(each))) {
+  const misses = own.filter((each) => !signs.includes(each))
+  for (const read of misses) {
     const sign = signs.find(({ completion }) => completion?.type === 'ok' && completion.index < read.invocation.index)
     if (sign === undefined) continue
     const earlier = `${sign.invocation.node} ${sign === write ? 'acknowledged' : 'returned'} the write`
-    return witnessed(
+    const finding = witnessed(
       `${earlier}, but a later read at ${read.invocation.node} returned ${seenBy(read.completion)}`,
       [sign, read].map(shown),
     )
+    return sign === write && read !== misses[0] ? { ...finding, isLateAnswer: true } : finding
   }
   return proved('no read lacked the write after a client had learnt of it', own.map(shown))
 }
