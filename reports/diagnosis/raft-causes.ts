@@ -234,7 +234,7 @@ export const CAUSES: Readonly<Record<string, RaftCause>> = {
   'partial-restore': {
     mistake: 'A node that catches up from far behind, or restarts, rebuilds only a part of its state.',
     rule: 'Apply every committed entry in order (section 5.3). If there are snapshots, save and load the whole state (section 7).',
-    supports: ['state-is-restored', 'missing', 'lost in after-snapshot'],
+    supports: ['state-is-restored', 'missing', 'lost in after-snapshot', 'snapshot-may-keep'],
     explains: [...AFTER_RESTART, ...REPAIRS],
   },
   'merging-restore': {

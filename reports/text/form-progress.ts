@@ -1,6 +1,7 @@
 /** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
+import { cluesOf, generalName } from '../diagnosis/raft-clues.ts'
 import { findingsOf, textOf } from '../diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { asSentence, counted, wrapped } from '../format.ts'
@@ -17,6 +18,7 @@ export function formProgress(form: FormAttempts, done: number, all: number): str
   const finding = findingOf(form)
   const paragraphs = [
     ...(finding === undefined ? [] : [asSentence(clipped(visibleLine(finding), LONGEST_SENTENCE))]),
+    ...divergenceIn(form.shown.record),
     ...causesIn(form.shown.record),
   ]
   const lines = paragraphs.flatMap((paragraph) => wrapped(paragraph, WIDTH - INDENT.length))
@@ -30,11 +32,17 @@ export function formsCount(forms: readonly FormAttempts[], all: number): string 
   return `Of ${counted(all, 'form')}, ${held} held, ${failed} failed and ${all - held - failed} gave no verdict.`
 }
 
+function divergenceIn(record: ScriptRecord): readonly string[] {
+  return cluesOf([record]).flatMap(({ name, sentence }) => (name === record.divergence ? asSentence(sentence) : []))
+}
+
 /** One form is little evidence, and the diagnosis at the end may choose otherwise. Of several failures, each gets its own cause. */
 function causesIn(record: ScriptRecord): readonly string[] {
   const findings = findingsOf([record])
   return findings.flatMap(({ failures, best }) => {
-    const label = best.length === 1 ? 'Likely cause' : 'Possible cause'
+    // The closing reads of any form can find any loss, so the form that such a loss appears in says little.
+    const isLikely = best.length === 1 && failures.some(({ name }) => generalName(name) !== 'lost')
+    const label = isLikely ? 'Likely cause' : 'Possible cause'
     const causes = best.map(({ name, mistake }) => `${label} (${name}): ${mistake}`)
     if (findings.length === 1 || causes.length === 0) return causes
     return [`Failed: ${textOf(failures.map(({ form: _, ...clue }) => clue))}.`, ...causes]

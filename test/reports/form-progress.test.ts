@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { STALL_NAMES } from '../../harness/core/results/script-record.ts'
 import { prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../harness/execute/directed/run-forms.ts'
 import { formProgress, formsCount } from '../../reports/text/form-progress.ts'
@@ -17,13 +18,27 @@ it('a form that has failed prints its finding, its cause and its page at once', 
   expect(text.endsWith(` ${folder}/report.html`)).toBe(true)
 })
 
-it('a form with a stale read and a stall names the cause of each, and calls no guarantee violated', async () => {
-  const violations = ['stale-read', 'majority-stalled']
+it('a loss that only the closing reads found has no likely cause, and says how the nodes differed', async () => {
+  const closing = { checker: 'closing-reads', verdict: 'invalid', anomalies: [{ name: 'lost-write', ops: [] }] }
+  const loss = { verdict: 'invalid', results: [closing], violations: ['lost-write'], divergence: 'cured-by-restart' }
+  const withLoss = ({ shown: { record, folder }, results, ...rest }) => ({
+    ...rest,
+    results: results.map((result) => ({ ...result, verdict: 'invalid' })),
+    shown: { folder, record: { ...record, ...loss } },
+  })
+  const { text } = await progressOf([], withLoss, 'first-read')
+  expect(text).toMatch(
+    /The nodes had different states, and agreed after a restart\.\s+Possible cause \(vote-ignores-log/,
+  )
+})
+
+it.each(STALL_NAMES)('a stale read beside %s gets a cause for each, and violates no guarantee', async (name) => {
+  const violations = ['stale-read', name]
   const stall = { status: 'found', sign: 'lagging', sentence: 'n1 never caught up' }
   const stalled = {
     checker: 'progress',
     verdict: 'invalid',
-    anomalies: [{ name: 'majority-stalled', ...stall, ops: [] }],
+    anomalies: [{ name, ...stall, ops: [] }],
   }
   const withStall = ({ shown: { record, folder }, results, ...rest }) => ({
     ...rest,

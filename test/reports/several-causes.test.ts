@@ -35,10 +35,13 @@ describe('a stall beside a bug that damages data', () => {
   })
 })
 
-it('a state that survives a restart of real servers may come from a snapshot of entries that were applied too early', () => {
+it('a state that survives a restart of real servers may come from a wrong snapshot', () => {
   const differing = { ...refuted('leaders-agree'), divergence: 'survives-restart' }
   const simulated = { ...differing, plan: { system: 'store', scenario: 's', form: 'a', seed: 1 } }
   expect(diagnosis(failed('a', differing)).causes).toEqual(['conflict-not-truncated', 'uncommitted-applied'])
+  expect(diagnosis(failed('a', { ...CLOSING_LOSS, divergence: 'survives-restart' })).causes).toContain(
+    'partial-restore',
+  )
   expect(diagnosis(failed('a', simulated)).causes).toEqual(['conflict-not-truncated'])
 })
 

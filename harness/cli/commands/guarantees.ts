@@ -35,7 +35,7 @@ import { allOnAvailableVersion } from '../../scenario/choose-version.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { inJobs } from '../jobs.ts'
-import { interruptible, openTerminal, removingAndKeptIn } from '../terminal/interruptible.ts'
+import { interruptible, openTerminal, removingAndKeptIn, type Terminal } from '../terminal/interruptible.ts'
 import { openPage } from '../terminal/open-page.ts'
 import { coloursOn, MESSAGES, print, printColoured, printError, printMessage } from '../terminal/output.ts'
 import { withSystemArguments } from './bare-names.ts'
@@ -69,15 +69,14 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   try {
     prepared = await allOnAvailableVersion(prepared, terminal)
     const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
-    for await (const form of runForms(prepared, { ...jobs, repeat, out, stopOnViolation, onLeftOut }, terminal)) {
+    const showEnd = progressOf(prepared.length, terminal)
+    const options = { ...jobs, repeat, out, stopOnViolation, onLeftOut, onUntested: showEnd }
+    for await (const form of runForms(prepared, options, terminal)) {
       forms.push(form)
       forms.sort((a, b) => placeOf(a) - placeOf(b))
-      terminal.status.clear()
+      showEnd(form.attempts)
       if (given.json !== true && prepared.length === 1)
         printColoured(formText(form.attempts, coloursOn(process.stdout)))
-      // A simulated scenario needs no progress line, because it ends at once and the result table follows.
-      if (prepared.length > 1 && form.attempts.plan.seed === undefined)
-        printMessage(formProgress(form.attempts, forms.length, prepared.length))
     }
   } catch (error) {
     if (forms.length === 0 || terminal.signal.aborted) throw error
@@ -93,6 +92,17 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   if (given.open && prepared.length > 1) openPage(join(out, GUARANTEES_FILE))
   else if (given.open) openAttempt(forms[0]?.attempts)
   return exitCode
+}
+
+/** Returns a function that counts each form that has ended, and says how it did. */
+function progressOf(all: number, terminal: Terminal): (form: FormAttempts) => void {
+  let done = 0
+  return (form) => {
+    done += 1
+    terminal.status.clear()
+    // A simulated scenario needs no progress line, because it ends at once and the result table follows.
+    if (all > 1 && form.plan.seed === undefined) printMessage(formProgress(form, done, all))
+  }
 }
 
 function openAttempt(form: FormAttempts | undefined): void {

@@ -34,10 +34,6 @@ import { Waits } from '../waits.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { functionsOf, type PreparedAttempt, refuseLacking, replayOf } from './prepare-attempts.ts'
 
-/** A form that fails for another reason would not mention this, and the user would take the elections for checked. */
-const NO_STATUS =
-  "warning: no node's status showed a leader, so a form could not check the elections. Its page says why."
-
 export type RealAttempt = PreparedAttempt &
   Pick<ClusterNeeds, 'images' | 'spare'> & {
     readonly system: ContainerSystem
@@ -126,8 +122,10 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   onStep('judging')
   const { record, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
-  if (record.results.some(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown'))
-    observer.onMessage?.(NO_STATUS)
+  // A form that fails for another reason would not mention this, and the user would take the elections for checked.
+  const unchecked = record.results.find(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown')
+  if (unchecked !== undefined)
+    observer.onMessage?.(`warning: a form could not check the elections, because ${unchecked.reason}`)
   return { record, folder: displayPath(store.directory) }
 }
 

@@ -32,8 +32,8 @@ const NO_NO_OP =
   'Reads often failed until ordeal sent a write. Probably a new leader serves no read until a client writes, ' +
   'because it appends no entry of its own (Raft paper, section 8), or the client takes a missing key for an error.'
 const WRITES_FIRST =
-  'Reads failed until ordeal sent a write, so later waits began with writes. ' +
-  'A new leader that appends no entry of its own serves no read until a client writes (Raft paper, section 8).'
+  'Reads failed until a write succeeded, so later waits began with writes. Either an election ended just then, or a new leader ' +
+  'serves no read until a client writes, because it appends no entry of its own (Raft paper, section 8).'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
 export const EVENTS_PER_SECOND_MAX = 5_000
