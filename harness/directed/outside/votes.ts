@@ -63,17 +63,17 @@ export function* raceVotes(store: Store, race: Race): Step<void> {
     const restartsRival = race === 'double' && timeoutMs < (keepsSeeds(store) ? START_MS : timed.startMs)
     const round = { race, timeoutMs, lateMs, restartsRival, ...variantOf(store, race, played), voter, candidate, rival }
     const marker = TAIL + TAIL_ENTRIES * played.length
-    const known = (yield* reportedTerms(store))?.length
+    const known = (yield* reportedTerms(store))?.length ?? 0
     yield* electCandidate(store, round)
     yield* growTail(store, candidate, TAIL_ENTRIES, marker)
     // Only a leader stores writes. If the files hide even a committed value, the round assumes that the candidate won.
     const hasWon = (yield* holds(candidate, marker)) || !(yield* holds(candidate, OLD))
     if (!hasWon) yield* store.wake('resume', [voter, rival])
     else if (!(yield* survivesRival(store, round, `vote-${played.length + 1}`, timed))) return
-    const terms = (yield* reportedTerms(store))?.slice(known)
+    const terms = yield* reportedTerms(store)
     // A correct candidate does not win by a late vote.
     const isLate = race === 'late' && !keepsSeeds(store)
-    played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms) : hasWon || isLate })
+    played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms, known) : hasWon || isLate })
   }
   const missed = race === 'late' && keepsSeeds(store) ? 0 : played.filter(({ isAsPlanned }) => !isAsPlanned).length
   const misses =
@@ -87,14 +87,22 @@ function keepsSeeds({ abilities }: Store): boolean {
 }
 
 function needsRound(store: Store, played: readonly Played[]): boolean {
-  const isByChance = played.at(-1)?.restartsRival && !store.abilities?.reportsStatus
-  const wanted = isByChance ? ROUNDS.minByChance : ROUNDS.min
+  const wanted = roundsWanted(store, played)
   if (keepsSeeds(store)) return played.length < wanted
   const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
-  const lacksVariant = played.some((round) => planned.every(({ isHeard }) => isHeard !== round.isHeard))
-  return (
-    (planned.length < wanted || lacksVariant) && played.length < (planned.length > 0 ? ROUNDS.tried : ROUNDS.hopeless)
-  )
+  if (planned.length < wanted) return played.length < (planned.length > 0 ? ROUNDS.tried : ROUNDS.hopeless)
+  const missed = roundsOfLackingVariant(played).length
+  return missed > 0 && missed < ROUNDS.tried / 2
+}
+
+function roundsWanted({ abilities }: Store, played: readonly Played[]): number {
+  const isByChance = played.at(-1)?.restartsRival && !abilities?.reportsStatus
+  return isByChance ? ROUNDS.minByChance : ROUNDS.min
+}
+
+/** Returns the rounds of a variant that has never gone as planned. */
+function roundsOfLackingVariant(played: readonly Played[]): readonly Played[] {
+  return played.filter((round) => !played.some(({ isHeard, isAsPlanned }) => isAsPlanned && isHeard === round.isHeard))
 }
 
 function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Round, 'isHeard' | 'countsTicks'> {
@@ -103,18 +111,29 @@ function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Ro
   if (keepsSeeds(store)) return { isHeard, countsTicks: (played.length - planned.length) % 2 === 1 }
   if (race === 'late') return { isHeard, countsTicks: played.length % 2 === 1 }
   // One success without waiting shows that the store's timer follows the clock.
-  return { isHeard, countsTicks: planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0 }
+  const countsTicks = planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0
+  // The variants take turns only until one of them has had enough rounds.
+  const [lacking] = planned.length < roundsWanted(store, played) ? [] : roundsOfLackingVariant(played)
+  return { isHeard: lacking?.isHeard ?? isHeard, countsTicks }
 }
 
 function* reportedTerms({ abilities }: Store): Step<readonly TermSpan[] | undefined> {
   return abilities?.reportsStatus && (yield { do: 'status' }).terms
 }
 
-/** A late vote needs a candidate that ran twice. A second vote needs a rival that ran in a term which the candidate won. */
-function fitsPlan({ race, candidate, rival }: Round, spans: readonly TermSpan[]): boolean {
-  const runsOf = (node: string) => spans.filter((span) => span.node === node && span.role !== 'follower')
-  if (race === 'late') return new Set(runsOf(candidate).map(({ term }) => term)).size > 1
-  return runsOf(candidate).some(({ role, term }) => role === 'leader' && runsOf(rival).some((run) => run.term === term))
+/**
+ * A late vote needs a candidate that ran twice. A second vote needs a rival that ran in a term which the candidate won. The first
+ * `known` spans are those of earlier rounds.
+ */
+function fitsPlan({ race, candidate, rival }: Round, spans: readonly TermSpan[], known: number): boolean {
+  const recent = spans.slice(known)
+  // A node may call itself a candidate during a pre-vote. It has run only if it began the term.
+  const isRun = (span: TermSpan) =>
+    span.role !== 'follower' && span === spans.find(({ node, term }) => node === span.node && term === span.term)
+  const runsOf = (node: string) => recent.filter((span) => span.node === node && isRun(span))
+  if (race === 'late') return runsOf(candidate).length > 1
+  const wins = recent.filter(({ node, role }) => node === candidate && role === 'leader')
+  return wins.some(({ term }) => runsOf(rival).some((run) => run.term === term))
 }
 
 /** Lets all logs and terms become equal. */

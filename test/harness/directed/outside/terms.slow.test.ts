@@ -24,12 +24,12 @@ it('a term that falls fails a form whose facts held, names its cause, and is on 
   )
 })
 
-describe('the rounds that double-vote plays on real nodes', () => {
-  const script = (context) =>
-    raceVotes(new Store({ ...context, cluster: { ...context.cluster, isSimulated: false } }), 'double')
-  const race = (bug, disguise?) =>
+describe('the rounds that the forms on votes play on real nodes', () => {
+  const scriptOf = (kind) => (context) =>
+    raceVotes(new Store({ ...context, cluster: { ...context.cluster, isSimulated: false } }), kind)
+  const race = (bug, disguise?, kind = 'double') =>
     attempt('committed-write-not-overwritten:double-vote', {
-      scenario: { script },
+      scenario: { script: scriptOf(kind) },
       set: ['pre-vote=off', 'check-quorum=off', `bug=${bug}`],
       disguise,
     })
@@ -44,5 +44,34 @@ describe('the rounds that double-vote plays on real nodes', () => {
     const sameTerm = ['n1', 'n2', 'n3'].map((node) => led(node, 2, 0))
     const { stopped } = race('none', () => ({ terms: () => (looks++ === 0 ? [] : sameTerm) }))
     expect(stopped).toContain('12 rounds lost no write, but 11 of them were not seen to go as planned')
+  })
+
+  /** The script looks at the terms before and after each round. `spansOf` returns what each node has reported during it. */
+  function reporting(spansOf) {
+    const spans = []
+    let looks = 0
+    const terms = () => {
+      looks += 1
+      if (looks % 2 === 0) spans.push(...['n1', 'n2', 'n3'].flatMap((node) => spansOf(node, looks / 2)))
+      return spans
+    }
+    return () => ({ terms })
+  }
+
+  it('give a variant that keeps missing its six tries, without further rounds of the other', () => {
+    const disguise = reporting((node, round) => (round === 1 || round === 3 ? [led(node, round, 0)] : []))
+    expect(race('none', disguise).stopped).toContain('8 rounds lost no write, but 6 of them')
+  })
+
+  it.each([
+    ['a pre-vote in the old term', 0, '4 rounds lost no write, but 4 of them'],
+    ['a run in a new term', 1, 'lost no write, but clients cannot see'],
+  ])('count %s by its term, although both have the role of a candidate', (_, rise, sentence) => {
+    const spansOf = (node, round) => [
+      { ...led(node, 10 * round, 0), role: 'follower' },
+      { ...led(node, 10 * round + rise, 0), role: 'candidate' },
+      { ...led(node, 10 * round + 2, 0), role: 'candidate' },
+    ]
+    expect(race('none', reporting(spansOf), 'late').stopped).toContain(sentence)
   })
 })
