@@ -87,22 +87,14 @@ function keepsSeeds({ abilities }: Store): boolean {
 }
 
 function needsRound(store: Store, played: readonly Played[]): boolean {
-  const wanted = roundsWanted(store, played)
+  const isByChance = played.at(-1)?.restartsRival && !store.abilities?.reportsStatus
+  const wanted = isByChance ? ROUNDS.minByChance : ROUNDS.min
   if (keepsSeeds(store)) return played.length < wanted
   const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
-  if (planned.length < wanted) return played.length < (planned.length > 0 ? ROUNDS.tried : ROUNDS.hopeless)
-  const missed = roundsOfLackingVariant(played).length
-  return missed > 0 && missed < ROUNDS.tried / 2
-}
-
-function roundsWanted({ abilities }: Store, played: readonly Played[]): number {
-  const isByChance = played.at(-1)?.restartsRival && !abilities?.reportsStatus
-  return isByChance ? ROUNDS.minByChance : ROUNDS.min
-}
-
-/** Returns the rounds of a variant that has never gone as planned. */
-function roundsOfLackingVariant(played: readonly Played[]): readonly Played[] {
-  return played.filter((round) => !played.some(({ isHeard, isAsPlanned }) => isAsPlanned && isHeard === round.isHeard))
+  const lacksVariant = played.some((round) => planned.every(({ isHeard }) => isHeard !== round.isHeard))
+  return (
+    (planned.length < wanted || lacksVariant) && played.length < (planned.length > 0 ? ROUNDS.tried : ROUNDS.hopeless)
+  )
 }
 
 function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Round, 'isHeard' | 'countsTicks'> {
@@ -111,10 +103,7 @@ function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Ro
   if (keepsSeeds(store)) return { isHeard, countsTicks: (played.length - planned.length) % 2 === 1 }
   if (race === 'late') return { isHeard, countsTicks: played.length % 2 === 1 }
   // One success without waiting shows that the store's timer follows the clock.
-  const countsTicks = planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0
-  // The variants take turns only until one of them has had enough rounds.
-  const [lacking] = planned.length < roundsWanted(store, played) ? [] : roundsOfLackingVariant(played)
-  return { isHeard: lacking?.isHeard ?? isHeard, countsTicks }
+  return { isHeard, countsTicks: planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0 }
 }
 
 function* reportedTerms({ abilities }: Store): Step<readonly TermSpan[] | undefined> {

@@ -58,11 +58,6 @@ describe('the rounds that the forms on votes play on real nodes', () => {
     return () => ({ terms })
   }
 
-  it('give a variant that keeps missing its six tries, without further rounds of the other', () => {
-    const disguise = reporting((node, round) => (round === 1 || round === 3 ? [led(node, round, 0)] : []))
-    expect(race('none', disguise).stopped).toContain('8 rounds lost no write, but 6 of them')
-  })
-
   it.each([
     ['a pre-vote in the old term', 0, '4 rounds lost no write, but 4 of them'],
     ['a run in a new term', 1, 'lost no write, but clients cannot see'],
