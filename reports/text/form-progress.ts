@@ -11,9 +11,10 @@ import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 const INDENT = '      '
 const WIDTH = 80
 
-export function formProgress(form: FormAttempts, done: number, all: number): string {
+/** An untested form may well have reached its situation, since nothing could show that. */
+export function formProgress(form: FormAttempts, done: number, all: number, isUntested = false): string {
   const { phrase, verdict } = resultOf(form)
-  const headline = `${done}/${all}  ${formName(form.plan)}: ${phrase}`
+  const headline = `${done}/${all}  ${formName(form.plan)}: ${isUntested ? 'no verdict' : phrase}`
   if (verdict !== 'invalid' || form.shown === undefined) return headline
   const finding = findingOf(form)
   const paragraphs = [

@@ -55,6 +55,11 @@ it('a form that has held prints one line', async () => {
   expect((await progressOf([])).text).toBe('2/21  committed-write-survives:holders-crash: guarantee held')
 })
 
+it('an untested form does not say that it missed its situation', async () => {
+  const { attempts } = await progressOf([])
+  expect(formProgress(attempts, 2, 21, true)).toBe('2/21  committed-write-survives:holders-crash: no verdict')
+})
+
 it('the closing count gives no verdict to a form that did not run', async () => {
   const [held, failed] = [await progressOf([]), await progressOf(['bug=ack-on-leader-write'])]
   expect(formsCount([held.attempts, held.attempts, failed.attempts], 7)).toBe(

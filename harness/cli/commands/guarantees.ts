@@ -70,7 +70,8 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     prepared = await allOnAvailableVersion(prepared, terminal)
     const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
     const showEnd = progressOf(prepared.length, terminal)
-    const options = { ...jobs, repeat, out, stopOnViolation, onLeftOut, onUntested: showEnd }
+    const onUntested = (form: FormAttempts) => showEnd(form, true)
+    const options = { ...jobs, repeat, out, stopOnViolation, onLeftOut, onUntested }
     for await (const form of runForms(prepared, options, terminal)) {
       forms.push(form)
       forms.sort((a, b) => placeOf(a) - placeOf(b))
@@ -95,13 +96,13 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
 }
 
 /** Returns a function that counts each form that has ended, and says how it did. */
-function progressOf(all: number, terminal: Terminal): (form: FormAttempts) => void {
+function progressOf(all: number, terminal: Terminal): (form: FormAttempts, isUntested?: boolean) => void {
   let done = 0
-  return (form) => {
+  return (form, isUntested) => {
     done += 1
     terminal.status.clear()
     // A simulated scenario needs no progress line, because it ends at once and the result table follows.
-    if (all > 1 && form.plan.seed === undefined) printMessage(formProgress(form, done, all))
+    if (all > 1 && form.plan.seed === undefined) printMessage(formProgress(form, done, all, isUntested))
   }
 }
 

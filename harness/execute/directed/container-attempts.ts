@@ -125,7 +125,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // A form that fails for another reason would not mention this, and the user would take the elections for checked.
   const unchecked = record.results.find(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown')
   if (unchecked !== undefined)
-    observer.onMessage?.(`warning: a form could not check the elections, because ${unchecked.reason}`)
+    observer.onMessage?.(`warning: a form could not check the elections:\n  ${unchecked.reason}`)
   return { record, folder: displayPath(store.directory) }
 }
 

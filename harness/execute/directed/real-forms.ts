@@ -30,6 +30,8 @@ import type { SimulatedOptions } from './simulated-attempts.ts'
 
 /** If the processors were in use for more than this share of an attempt, its races are not to be trusted. */
 const BUSY_SHARE = 0.85
+/** While a race runs, only this share of the room for clusters is used. */
+const CALM_SHARE = 0.8
 /** These errors end a long wait for the store, which a second try would repeat. Other jobs are blamed only if the machine was busy. */
 const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
 
@@ -58,7 +60,7 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
 }
 
 /**
- * Returns true if the form should run last, beside fewer clusters. That is cheaper than the second try after a miss on a busy machine.
+ * Returns true if the form should run beside fewer clusters. That is cheaper than the second try after a miss on a busy machine.
  * A form with a rank takes that risk, so that the first bug comes early, and one that runs alone is repeated after any miss.
  */
 function needsCalm(form: PreparedAttempt): boolean {
@@ -66,9 +68,10 @@ function needsCalm(form: PreparedAttempt): boolean {
   return isOptional && rank === undefined && !runsAlone(form)
 }
 
+/** The races follow the forms with a rank. One of them may repeat its round for minutes, and the other forms then run meanwhile. */
 function inStartingOrder(a: PreparedAttempt, b: PreparedAttempt): number {
   const rankOf = (form: PreparedAttempt) => traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
-  return rankOf(a) - rankOf(b) || Number(needsCalm(a)) - Number(needsCalm(b))
+  return rankOf(a) - rankOf(b) || Number(needsCalm(b)) - Number(needsCalm(a))
 }
 
 export function runsAlone(form: PreparedAttempt): boolean {
@@ -160,7 +163,7 @@ export class RealForms {
     if (runsAlone(form) && !form.spec.isOptional) return 1
     if (this.#options.jobs !== undefined) return this.#options.jobs
     const room = this.#room.get(form.spec.system) ?? 1
-    return needsCalm(form) ? Math.ceil(room / 2) : room
+    return needsCalm(form) ? Math.max(1, Math.floor(CALM_SHARE * room)) : room
   }
 
   async #open(next: PreparedAttempt): Promise<OpenForm> {

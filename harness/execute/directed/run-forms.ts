@@ -134,12 +134,16 @@ function hasStalledInOpening({ shown }: FormAttempts): boolean {
   return stall !== undefined && stall.status !== 'doubted' && story?.moments.length === 0
 }
 
-/** Prints each message once, since every retry of a scenario starts an identical cluster and would repeat its warnings. */
+/**
+ * Prints each message once, since every retry of a scenario starts an identical cluster and would repeat its warnings. Only the
+ * first line counts, because the details below it may differ.
+ */
 function withoutRepeatedMessages(observer: Observer): Observer {
   const said = new Set<string>()
-  const onMessage = (line: string) => {
-    if (!said.has(line)) observer.onMessage?.(line)
-    said.add(line)
+  const onMessage = (message: string) => {
+    const [firstLine = ''] = message.split('\n', 1)
+    if (!said.has(firstLine)) observer.onMessage?.(message)
+    said.add(firstLine)
   }
   return { ...observer, ...(observer.onMessage && { onMessage }) }
 }

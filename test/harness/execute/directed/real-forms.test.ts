@@ -54,6 +54,22 @@ it('begins with the forms that catch most, and runs every form once', async () =
   expect(attempts).toHaveLength(FORMS.length)
 })
 
+it('begins the races on votes right after those forms, because they may take longest', async () => {
+  const { attempts } = await ran(named('then-restart', 'double-vote', 'lost-answer'), { jobs: 1 })
+  expect(attempts.map(({ spec }) => spec.form)).toEqual(['lost-answer', 'double-vote', 'then-restart'])
+})
+
+it('prints a warning of several forms once, although its details differ', async () => {
+  const messages = []
+  const attemptInJob = async ({ spec }, _, __, { onMessage }) => {
+    onMessage(`warning:\n  ${spec.form}`)
+    return [{ record: { ...HELD, plan: spec, timings: {}, facts: [], results: [] }, folder: '.' }]
+  }
+  const observer = { onMessage: (message) => messages.push(message) }
+  await Array.fromAsync(runForms(FORMS.slice(0, 2), { repeat: 1, jobs: 1, attemptInJob }, observer))
+  expect(messages).toEqual(['warning:\n  first-read'])
+})
+
 it('gets the images once, and hands them to every attempt', async () => {
   const { attempts } = await ran(FORMS.slice(0, 3), { jobs: 2 })
   expect([getImages.mock.calls.length, attempts.map(({ images }) => images.image)]).toEqual([1, ['id', 'id', 'id']])
@@ -70,7 +86,7 @@ it.each([
 })
 
 it.each([
-  [{}, 3],
+  [{}, 4],
   [{ jobs: 5 }, 5],
 ])('with the options %j and room for five clusters, runs at most %i while votes race', async (options, most) => {
   roomFor.mockResolvedValue(5)
@@ -135,8 +151,8 @@ it('always repeats alone a form that needs the machine to itself', async () => {
     triesMax: 1,
   }))
   expect(attempts.map(({ spec, atOnce }) => `${spec.form} ${atOnce}`)).toEqual([
-    'figure-8-backlog 2',
     'late-vote 2',
+    'figure-8-backlog 2',
     'figure-8-backlog 1',
   ])
 })

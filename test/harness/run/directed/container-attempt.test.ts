@@ -122,7 +122,7 @@ describe('the tries of an attempt', () => {
   ])('on a system with %j warn that no status showed a leader: %s', async (traits, warns) => {
     const messages = []
     await execute(scenario(sampleScript), {}, traits, { onMessage: (line) => messages.push(line) })
-    expect(messages.some((line) => line.includes('could not check the elections, because no node'))).toBe(warns)
+    expect(messages.some((line) => line.includes('could not check the elections:\n  no node'))).toBe(warns)
   })
 
   it('say if a clock fault may have missed its node', async () => {
