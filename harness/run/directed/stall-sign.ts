@@ -12,6 +12,7 @@ type Probed = {
   /** The value of the writes that have failed since `beganNs`. */
   readonly marker: number
   readonly beganNs: number
+  readonly outage: NonNullable<Stall['outage']>
   /** The nodes that did not answer the last of those writes, although it had a long timeout. */
   readonly unanswered: readonly string[]
   readonly ops: readonly Op[]
@@ -21,6 +22,10 @@ type Probed = {
 /** Only a leader adds a write to its log. */
 export function* signOfStall(probed: Probed): Step<Pick<Stall, 'sign' | 'sentence'> | undefined> {
   const { majority, marker, beganNs, ops, roles } = probed
+  // A blocking call may time out just before ordeal's patience ends. The last answers then hide that the node hung.
+  const woken = majority.filter((node) => 2 * silentSecondsOf(node, probed) > probed.outage.seconds)
+  if (woken.length > 0)
+    return { sign: 'hang', sentence: `${listed(woken)} gave no status for most of that time, and may have hung` }
   // If no node ever said that it leads, the store may have another word for that, so its roles show nothing.
   const spans = roles.some(({ role }) => role === 'leader') ? roles.filter(({ toNs }) => toNs >= beganNs) : []
   const leaders = majority.filter((node) => spans.some((span) => span.node === node && span.role === 'leader'))
@@ -50,6 +55,13 @@ export function* signOfStall(probed: Probed): Step<Pick<Stall, 'sign' | 'sentenc
     sign: 'no-leader',
     sentence: `No node stored a new write, so ${lacking} elected nobody, or their leader does not store writes`,
   }
+}
+
+/** Returns the longest part of the outage that lay between two of the node's answers to `status`. */
+function silentSecondsOf(node: string, { roles, outage: { seconds, untilNs } }: Probed): number {
+  const own = roles.filter((span) => span.node === node)
+  const gapsNs = own.map(({ fromNs }, i) => fromNs - Math.max(own[i - 1]?.toNs ?? fromNs, untilNs - seconds * 1e9))
+  return Math.max(0, ...gapsNs) / 1e9
 }
 
 /** A healthy follower is silent too while it forwards a write. So without `status`, only a majority that is all silent counts. */

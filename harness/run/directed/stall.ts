@@ -97,7 +97,7 @@ function* probe(parts: StallParts, majority: readonly string[], name: StallName)
   const doubt = watch.doubtAbout(majority)
   if (doubt !== undefined) return doubted(claim, doubt)
   const unanswered = lastWrites.filter((operation) => isUnanswered(operation, ops)).map(({ node }) => node)
-  const seen = yield* signOfStall({ majority, marker, ops, roles: watch.roles, beganNs, unanswered })
+  const seen = yield* signOfStall({ majority, marker, ops, roles: watch.roles, beganNs, outage, unanswered })
   const answers = lastWrites.map(({ node, completion }) => `${node}: ${completion.error?.message || 'no answer'}`)
   const sentence = [
     claim,

@@ -116,7 +116,7 @@ describe('a store that commits nothing while packets are delayed', () => {
 
 describe('a stall', () => {
   /** After a minute of cuts, n2 stays cut off. From then on, the nodes in `silent` answer nothing, and the others refuse. */
-  function stalled({ silent = [], reporting, backOffMaxMs = 2_000, delay, onStall } = {}) {
+  function stalled({ silent = [], reporting, wokenAfter = 0, backOffMaxMs = 2_000, delay, onStall } = {}) {
     let [cutNs, isOver] = [Infinity, false]
     function* script(context) {
       const store = new Store(context)
@@ -129,11 +129,12 @@ describe('a stall', () => {
       cutNs = yield* steps.now()
       yield* store.commit(PAIR)
     }
-    const span = (node, role, toNs) => ({ node, role, term: 4, toNs })
+    const span = (node, role, fromNs, toNs) => ({ node, role, term: 4, fromNs, toNs })
+    const candidacy = (node, real) => span(node, 'candidate', cutNs + wokenAfter * 1e9, real.nowNs())
     const disguise = (real) => ({
       backOffMaxMs,
       ...(reporting && {
-        terms: () => [span('n1', 'leader', 1), ...reporting.map((node) => span(node, 'candidate', real.nowNs()))],
+        terms: () => [span('n1', 'leader', 0, 1), ...reporting.map((node) => candidacy(node, real))],
       }),
       ports: {
         ...real.ports,
@@ -169,6 +170,13 @@ describe('a stall', () => {
     const reported = []
     const { stall } = stalled({ onStall: (sentence) => reported.push(sentence) })
     expect(reported).toEqual([stall.sentence])
+  })
+
+  it.each([
+    [15, 'hang'],
+    [5, 'no-leader'],
+  ])('in which the old leader gave no status for %i of 22 s has the sign %s', (wokenAfter, sign) => {
+    expect(stalled({ reporting: PAIR, wokenAfter }).stall.sign).toBe(sign)
   })
 
   it('names the faults in force and the last leader', () => {
