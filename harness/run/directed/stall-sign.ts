@@ -25,7 +25,7 @@ export function* signOfStall(probed: Probed): Step<Pick<Stall, 'sign' | 'sentenc
   // A blocking call may time out just before ordeal's patience ends. The last answers then hide that the node hung.
   const woken = majority.filter((node) => 2 * silentSecondsOf(node, probed) > probed.outage.seconds)
   if (woken.length > 0)
-    return { sign: 'hang', sentence: `${listed(woken)} gave no status for most of that time, and may have hung` }
+    return { sign: 'hang', sentence: `${listed(woken)} gave no status for most of the outage, and may have hung` }
   // If no node ever said that it leads, the store may have another word for that, so its roles show nothing.
   const spans = roles.some(({ role }) => role === 'leader') ? roles.filter(({ toNs }) => toNs >= beganNs) : []
   const leaders = majority.filter((node) => spans.some((span) => span.node === node && span.role === 'leader'))
