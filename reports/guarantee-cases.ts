@@ -5,8 +5,8 @@ import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
 import {
   type AttemptSpec,
   EXITED,
+  isStallName,
   type ScriptRecord,
-  STALL_NAMES,
   type Violation,
 } from '../harness/core/results/script-record.ts'
 import type { GuaranteeCase } from '../harness/core/sequence.ts'
@@ -107,7 +107,7 @@ export function resultOf({ results }: FormAttempts): FormResult {
   ).length
   // A stall breaks neither guarantee, so it does not make a stale read a violation of one.
   const isOnly = (only: Violation, violations: readonly Violation[] = []) =>
-    violations[0] === only && violations.every((each) => each === only || STALL_NAMES.some((name) => name === each))
+    violations[0] === only && violations.every((each) => each === only || isStallName(each))
   const areAll = (only: Violation) =>
     invalid > 0 && results.filter(({ violations }) => isOnly(only, violations)).length === invalid
   const result = (verdict: Verdict, word: string, count: number, words = word) => ({

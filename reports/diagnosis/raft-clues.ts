@@ -95,6 +95,11 @@ export function generalName(clue: string): string {
   return clue.replace(/ in .*/, '')
 }
 
+/** Returns true for a loss that only the closing reads found. Those of any form can find any loss, so its form says little about the cause. */
+export function isClosingLoss({ name }: Clue): boolean {
+  return generalName(name) === 'lost'
+}
+
 function failuresOf(
   { plan, results, stall, violations = [] }: ScriptRecord,
   refuted: readonly Fact[],

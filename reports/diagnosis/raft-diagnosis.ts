@@ -4,7 +4,7 @@ import type { FormAttempts } from '../form-attempts.ts'
 import { counted, listed, tally } from '../format.ts'
 import { systemName, VIOLATIONS } from '../guarantee-cases.ts'
 import { CAUSES, type RaftCause } from './raft-causes.ts'
-import { type Clue, cluesOf, FAILURES, generalName } from './raft-clues.ts'
+import { type Clue, cluesOf, FAILURES, generalName, isClosingLoss } from './raft-clues.ts'
 
 const [FORMS_SHOWN, ALTERNATIVES_SHOWN] = [2, 2]
 
@@ -70,8 +70,7 @@ function explain(kind: Clue['failure'], clues: readonly Clue[]): Finding {
   )
   const { best = [], rivals = [] } = Object.groupBy(fitting, ({ contra }) => (contra.length > 0 ? 'rivals' : 'best'))
   const unsupported = first?.explained.filter((clue) => !best.some(({ pro }) => sharesForm(pro, clue))) ?? []
-  // The closing reads of any form can find any loss, so that alone is no reason to suspect a second bug.
-  const pointers = unsupported.filter(({ name }) => generalName(name) !== 'lost')
+  const pointers = unsupported.filter((clue) => !isClosingLoss(clue))
   const others = weighed.filter(({ pro, contra }) => contra.length === 0 && pro.some((clue) => pointers.includes(clue)))
   return { failures: covered.filter((clue) => !unsupported.includes(clue)), unsupported, best, rivals, others }
 }

@@ -1,7 +1,7 @@
 /** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
-import { cluesOf, generalName } from '../diagnosis/raft-clues.ts'
+import { cluesOf, isClosingLoss } from '../diagnosis/raft-clues.ts'
 import { findingsOf, textOf } from '../diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { asSentence, counted, wrapped } from '../format.ts'
@@ -41,8 +41,7 @@ function divergenceIn(record: ScriptRecord): readonly string[] {
 function causesIn(record: ScriptRecord): readonly string[] {
   const findings = findingsOf([record])
   return findings.flatMap(({ failures, best }) => {
-    // The closing reads of any form can find any loss, so the form that such a loss appears in says little.
-    const isLikely = best.length === 1 && failures.some(({ name }) => generalName(name) !== 'lost')
+    const isLikely = best.length === 1 && !failures.every(isClosingLoss)
     const label = isLikely ? 'Likely cause' : 'Possible cause'
     const causes = best.map(({ name, mistake }) => `${label} (${name}): ${mistake}`)
     if (findings.length === 1 || causes.length === 0) return causes

@@ -110,6 +110,10 @@ export const STALLED = 'majority-stalled'
 /** A majority may stall under the script's faults, or even after all of them have healed. */
 export const STALL_NAMES = [STALLED, 'no-write-served'] as const
 export type StallName = (typeof STALL_NAMES)[number]
+
+export function isStallName(name: string): name is StallName {
+  return STALL_NAMES.some((each) => each === name)
+}
 export const EXITED = 'unexpected-exit'
 export const STALL_SIGNS = ['no-leader', 'lagging', 'hang', 'exit'] as const
 

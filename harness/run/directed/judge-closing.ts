@@ -11,8 +11,8 @@ import {
   type AttemptSpec,
   CLOSING_READS,
   isMissExcused,
+  isStallName,
   type ScriptRecord,
-  STALL_NAMES,
   STALLED,
   type Stall,
   TERM_VIOLATIONS,
@@ -97,9 +97,7 @@ export function recheckStall(
   history: History,
   results: readonly CheckResult[],
 ): readonly Recheck[] {
-  const reported = results.find(({ anomalies }) =>
-    anomalies.some(({ name }) => STALL_NAMES.some((each) => each === name)),
-  )
+  const reported = results.find(({ anomalies }) => anomalies.some(({ name }) => isStallName(name)))
   if (outage === undefined || reported === undefined) return []
   const { nodes, seconds, untilNs } = outage
   const during = [...history.ops()].filter(({ time }) => time > untilNs - seconds * 1e9 && time < untilNs)

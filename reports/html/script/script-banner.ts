@@ -4,7 +4,7 @@ import { CHECKERS_FACT, concludeFacts, type ScenarioOutcome } from '../../../har
 import type { History } from '../../../harness/core/history/history.ts'
 import { areOnlyAssertions } from '../../../harness/core/results/assertion.ts'
 import { kindsOf } from '../../../harness/core/results/expectation.ts'
-import { type ScriptRecord, STALL_NAMES, whyNotReached } from '../../../harness/core/results/script-record.ts'
+import { isStallName, type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
 import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
@@ -118,9 +118,7 @@ export function scriptBanner(
 
 /** Returns the sentence of a stall, if nothing worse was found. */
 function leadingStall({ stall, violations }: ScriptRecord): string | undefined {
-  return STALL_NAMES.some((name) => name === String(violations)) && stall?.status === 'found'
-    ? stall.sentence
-    : undefined
+  return isStallName(String(violations)) && stall?.status === 'found' ? stall.sentence : undefined
 }
 
 function causes(record: ScriptRecord): Content {
