@@ -123,7 +123,7 @@ function circumstancesOf(
   refuted: readonly Fact[],
 ): readonly string[] {
   const names: string[] = divergence === undefined ? [] : [divergence]
-  // Nothing shows whether a real server, which has no seed, has taken a snapshot.
+  // A plan without a seed ran on real servers. Ordeal cannot see their snapshots, which carry a wrong state through a restart.
   if (divergence === 'survives-restart' && plan.seed === undefined) names.push('snapshot-may-keep')
   if (refuted.some(({ isLateAnswer }) => isLateAnswer)) names.push('late-answer')
   if (stall?.sign && violations?.includes('no-write-served')) names.push(`stalled-${stall.sign}`)

@@ -11,7 +11,7 @@ import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 const INDENT = '      '
 const WIDTH = 80
 
-/** An untested form may well have reached its situation, since nothing could show that. */
+/** `isUntested` marks a form that proved nothing. Clients cannot always see whether it reached its situation, so its line claims no miss. */
 export function formProgress(form: FormAttempts, done: number, all: number, isUntested = false): string {
   const { phrase, verdict } = resultOf(form)
   const headline = `${done}/${all}  ${formName(form.plan)}: ${isUntested ? 'no verdict' : phrase}`

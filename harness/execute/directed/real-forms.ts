@@ -30,7 +30,7 @@ import type { SimulatedOptions } from './simulated-attempts.ts'
 
 /** If the processors were in use for more than this share of an attempt, its races are not to be trusted. */
 const BUSY_SHARE = 0.85
-/** While a race runs, only this share of the room for clusters is used. */
+/** While a form that depends on timing runs, ordeal starts only this share of the clusters that would fit on the machine. */
 const CALM_SHARE = 0.8
 /** These errors end a long wait for the store, which a second try would repeat. Other jobs are blamed only if the machine was busy. */
 const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
@@ -68,7 +68,7 @@ function needsCalm(form: PreparedAttempt): boolean {
   return isOptional && rank === undefined && !runsAlone(form)
 }
 
-/** The races follow the forms with a rank. One of them may repeat its round for minutes, and the other forms then run meanwhile. */
+/** The forms with a rank begin first. Those that depend on timing come next, because they may take minutes, which the rest can overlap. */
 function inStartingOrder(a: PreparedAttempt, b: PreparedAttempt): number {
   const rankOf = (form: PreparedAttempt) => traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
   return rankOf(a) - rankOf(b) || Number(needsCalm(b)) - Number(needsCalm(a))

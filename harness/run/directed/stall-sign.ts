@@ -22,7 +22,7 @@ type Probed = {
 /** Only a leader adds a write to its log. */
 export function* signOfStall(probed: Probed): Step<Pick<Stall, 'sign' | 'sentence'> | undefined> {
   const { majority, marker, beganNs, ops, roles } = probed
-  // A blocking call may time out just before ordeal's patience ends. The last answers then hide that the node hung.
+  // A node that hung may wake shortly before ordeal stops waiting, and then answers again. So the whole outage is searched for silence.
   const woken = majority.filter((node) => 2 * silentSecondsOf(node, probed) > probed.outage.seconds)
   if (woken.length > 0)
     return { sign: 'hang', sentence: `${listed(woken)} gave no status for most of the outage, and may have hung` }
