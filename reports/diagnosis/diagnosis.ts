@@ -12,9 +12,8 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { Anomaly, IsolationWitness } from '../../harness/core/verdict.ts'
 import { crashPointCause } from '../crash-points.ts'
-import { knownSystem } from '../declared.ts'
 import { type FaultView, faultViews, fromItsBeginning } from '../fault-view.ts'
-import { asSentence, seconds, value } from '../format.ts'
+import { asSentence } from '../format.ts'
 import { isolationHeadline, levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { type OperationView, operationsOf, operationView } from '../operation-view.ts'
@@ -36,6 +35,7 @@ import { outageCause } from './outage-cause.ts'
 import { ownCodeCause } from './own-code-cause.ts'
 import { defectSentences } from './setting-sentences.ts'
 import { watchCause } from './watch-cause.ts'
+import { whatBroke } from './what-broke.ts'
 
 export type Diagnosis = {
   readonly headline: string
@@ -76,7 +76,6 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const contradiction = contradictionOf(history, lead.anomaly)
   const write = contradiction && `${lead.anomaly.key}=${String(contradiction.newerValue.value)}`
   const copies = record.inside === undefined || write === undefined ? undefined : entryCopies(record.inside, write)
-  const isLost = contradiction?.isGone === true && lead.anomaly.name === 'lost-write'
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
   const views = faultViews(record).map(fromItsBeginning)
   const cause =
@@ -111,10 +110,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
     headline: counted ?? (lead === worst ? ofCode?.headline : undefined) ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,
     names: [...new Set([worst.anomaly.name, lead.anomaly.name])],
-    what:
-      contradiction === undefined
-        ? sentenceOf(record, lead)
-        : contradictionText(lead.anomaly.key, contradiction, isLost),
+    what: whatBroke(record, lead.anomaly, contradiction),
     ...(why && { why }),
     next: safeSettingsStep(isApart ? [] : rows) ?? ofCode?.next ?? generalStep(record, lead.anomaly),
     ...ofService,
@@ -252,32 +248,4 @@ function isForkedByNode(cycle: IsolationWitness['cycle'], transactions: readonly
 /** Returns true if the run has faults, but the violation had happened, at `lastNs`, before the first one began. */
 function isCalm({ faults }: RunRecord, lastNs: number): boolean {
   return faults.length > 0 && faults.every(({ phases }) => (phases.planned ?? 0) > lastNs)
-}
-
-/**
- * Returns a text such as 'Key k1: the write of 28 was acknowledged at 5.397 s. A read that began at 11.468 s still got
- * 11 from n2.'
- */
-function contradictionText(key: string | undefined, contradiction: Contradiction, isLost: boolean): string {
-  const { newer, newerValue, later, oldValue, isOlder } = contradiction
-  const subject = key === undefined ? 'The register' : `Key ${clipped(key, 80)}`
-  const [now, old] = [newerValue, oldValue].map((each) => (each.value === null ? 'no value' : value(each.value, 40)))
-  // Two times that are equal when rounded would hide which came first.
-  const decimals = newer.endNs !== later.startNs && seconds(newer.endNs ?? 0) === seconds(later.startNs) ? 6 : 3
-  const [answered, began] = [newer.endNs ?? 0, later.startNs].map((timeNs) => seconds(timeNs, decimals))
-  const known =
-    newer.wrote === undefined
-      ? `a ${newer.noun} returned ${now} by ${answered}`
-      : `the write of ${now} was acknowledged at ${answered}`
-  const when = newer.endNs === later.startNs ? 'right after that' : `at ${began}`
-  const place = later.node === undefined ? '' : ` from ${later.node}`
-  const seen = `A ${later.noun} that began ${when} ${isOlder ? 'still got' : 'got'} ${old}${place}`
-  return `${subject}: ${known}. ${seen}${isLost ? `, and no later answer shows ${now}` : ''}.`
-}
-
-function sentenceOf({ results, scenario }: RunRecord, { anomaly }: DistinctAnomaly): string {
-  const isOfMonitor = results.some(({ isMonitor, anomalies }) => isMonitor && anomalies.includes(anomaly))
-  const noun = knownSystem(scenario.system)?.logNoun ?? 'log'
-  const sentence = isOfMonitor ? spelledOut(anomaly.sentence) : anomaly.sentence.replace(/^log(?= ')/, noun)
-  return asSentence(clipped(sentence, LONGEST_SENTENCE))
 }

@@ -1,0 +1,27 @@
+/** Names the damage behind a read that missed an acknowledged write. Runs and attempts use this one rule. */
+
+export type WriteDamage = 'lost' | 'replicas-differ' | 'stale' | 'missed'
+
+/**
+ * Says which replicas showed the write after they had caught up. A replica counts only if nothing may have overwritten the write by the
+ * time of its answer. A replica in neither list gave no such answer.
+ */
+export type WriteOnReplicas = {
+  readonly replicas: readonly string[]
+  readonly having: readonly string[]
+  readonly lacking: readonly string[]
+}
+
+export const DAMAGE_HEADLINES: Readonly<Record<WriteDamage, string>> = {
+  lost: 'An acknowledged write was lost',
+  'replicas-differ': 'The replicas differ',
+  stale: 'A client read an old value',
+  missed: 'A read missed an acknowledged write',
+}
+
+export function damageOnReplicas({ replicas, having, lacking }: WriteOnReplicas): WriteDamage {
+  const areAll = (some: readonly string[]): boolean => some.length > 0 && replicas.every((node) => some.includes(node))
+  if (having.length > 0 && lacking.length > 0) return 'replicas-differ'
+  if (areAll(lacking)) return 'lost'
+  return areAll(having) ? 'stale' : 'missed'
+}

@@ -1,0 +1,41 @@
+/** Describes one case of an anomaly, so that a reader can check it. */
+import { spelledOut } from '../../harness/core/plain-words.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
+import type { Anomaly } from '../../harness/core/verdict.ts'
+import { knownSystem } from '../declared.ts'
+import { asSentence, seconds, value } from '../format.ts'
+import { clipped, LONGEST_SENTENCE } from '../visible.ts'
+import type { Contradiction } from './contradiction.ts'
+
+export function whatBroke(record: RunRecord, anomaly: Anomaly, contradiction: Contradiction | undefined): string {
+  if (contradiction === undefined) return sentenceOf(record, anomaly)
+  return contradictionText(anomaly.key, contradiction, contradiction.isGone && anomaly.name === 'lost-write')
+}
+
+/**
+ * Returns a text such as 'Key k1: the write of 28 was acknowledged at 5.397 s. A read that began at 11.468 s still got
+ * 11 from n2.'
+ */
+function contradictionText(key: string | undefined, contradiction: Contradiction, isLost: boolean): string {
+  const { newer, newerValue, later, oldValue, isOlder } = contradiction
+  const subject = key === undefined ? 'The register' : `Key ${clipped(key, 80)}`
+  const [now, old] = [newerValue, oldValue].map((each) => (each.value === null ? 'no value' : value(each.value, 40)))
+  // Two times that are equal when rounded would hide which came first.
+  const decimals = newer.endNs !== later.startNs && seconds(newer.endNs ?? 0) === seconds(later.startNs) ? 6 : 3
+  const [answered, began] = [newer.endNs ?? 0, later.startNs].map((timeNs) => seconds(timeNs, decimals))
+  const known =
+    newer.wrote === undefined
+      ? `a ${newer.noun} returned ${now} by ${answered}`
+      : `the write of ${now} was acknowledged at ${answered}`
+  const when = newer.endNs === later.startNs ? 'right after that' : `at ${began}`
+  const place = later.node === undefined ? '' : ` from ${later.node}`
+  const seen = `A ${later.noun} that began ${when} ${isOlder ? 'still got' : 'got'} ${old}${place}`
+  return `${subject}: ${known}. ${seen}${isLost ? `, and no later answer shows ${now}` : ''}.`
+}
+
+function sentenceOf({ results, scenario }: RunRecord, anomaly: Anomaly): string {
+  const isOfMonitor = results.some(({ isMonitor, anomalies }) => isMonitor && anomalies.includes(anomaly))
+  const noun = knownSystem(scenario.system)?.logNoun ?? 'log'
+  const sentence = isOfMonitor ? spelledOut(anomaly.sentence) : anomaly.sentence.replace(/^log(?= ')/, noun)
+  return asSentence(clipped(sentence, LONGEST_SENTENCE))
+}
