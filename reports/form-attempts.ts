@@ -3,6 +3,7 @@
 import type { Crashes } from '../harness/core/crash.ts'
 import { isFindingName } from '../harness/core/doubts/doubt.ts'
 import { comparisonText, expectableIn, isExpected } from '../harness/core/results/expectation.ts'
+import type { WriteDamage } from '../harness/core/results/missed-write.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
@@ -20,6 +21,7 @@ export type Tries = readonly KeptTry[]
 
 /** The result of one attempt, with the number of tries that it needed. */
 export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violations' | 'totals'> & {
+  readonly damage?: WriteDamage
   readonly tries: number
   readonly seconds: number
   /** For each try that had to be repeated, the reason why it did not reach the scenario's intended situation. */
@@ -53,7 +55,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
     results: attempts.flatMap((tries) => {
       const record = tries.at(-1)?.record
       if (record === undefined) return []
-      const { outcome, verdict, totals, timings, violations } = record
+      const { outcome, verdict, totals, timings, violations, damage } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
       const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
       return [
@@ -66,6 +68,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
           missed,
           kinds: expectableIn(record),
           ...(violations && { violations }),
+          ...(damage && { damage: damage.kind }),
         },
       ]
     }),

@@ -4,6 +4,7 @@ import { concludeFacts, type Fact } from '../harness/core/fact.ts'
 import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
 import {
   type AttemptSpec,
+  damageHeadline,
   EXITED,
   isStallName,
   type ScriptRecord,
@@ -33,9 +34,11 @@ export type Heading = {
   readonly cases: readonly { readonly is: GuaranteeCase | undefined; readonly title: string }[]
 }
 
-export const VIOLATIONS: Readonly<Record<Violation, string>> = {
-  'lost-write': 'An acknowledged write was lost',
-  'stale-read': 'A read was stale',
+/** A kind of failure, and its evidence in one attempt. */
+export type Observation = { readonly headline: string; readonly sentence: string }
+
+/** The record's `damage` has the headline of the other violations. */
+const VIOLATIONS: Readonly<Partial<Record<Violation, string>>> = {
   'two-leaders': 'Two nodes led the same term',
   'term-went-back': 'A node forgot its term',
   'majority-stalled': 'The cluster stalled',
@@ -117,7 +120,8 @@ export function resultOf({ results }: FormAttempts): FormResult {
   })
   const asserted = results.filter(({ kinds = [] }) => areOnlyAssertions(kinds)).length
   if (invalid > 0 && asserted === invalid) return result('invalid', 'assertion failed', invalid)
-  if (areAll('stale-read')) return result('invalid', 'stale read', invalid)
+  const isStale = results.every(({ damage = 'stale' }) => damage === 'stale')
+  if (areAll('stale-read')) return result('invalid', isStale ? 'stale read' : 'missed write', invalid)
   if (areAll('majority-stalled')) return result('invalid', 'stalled', invalid, 'cluster stalled')
   if (areAll('no-write-served')) return result('invalid', 'stuck', invalid, 'cluster stuck')
   if (invalid > 0 && violated > 0) return result('invalid', 'violated', violated, 'guarantee violated')
@@ -136,22 +140,31 @@ export function guessText({ verdict }: ScriptRecord, { kind, status, guess }: Fa
   return `Usual cause (a guess): ${guess.cause} Usual cure: ${guess.cure}`
 }
 
-/** Returns the likely cause of the scenario's first failed assertion that has one, since early failures are closest to the bug. */
+/** Returns the guess that a user's scenario gives with its first failed assertion, since early failures are closest to the bug. */
 export function firstGuess(record: ScriptRecord): string | undefined {
   return record.facts.flatMap((fact) => guessText(record, fact) ?? [])[0]
+}
+
+/** Returns what an invalid attempt from outside has shown, with the worst first. */
+export function observationsOf({ damage, violations = [], results }: ScriptRecord): readonly Observation[] {
+  const others = violations.flatMap((violation) => {
+    const checks = results.filter(({ checker }) => isStallName(violation) || checker === 'terms')
+    const sentence = checks.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === violation)?.sentence
+    const headline = VIOLATIONS[violation]
+    return headline && sentence ? { headline, sentence } : []
+  })
+  return damage ? [{ headline: damageHeadline(damage), sentence: damage.sentence }, ...others] : others
 }
 
 /** Returns why the displayed attempt is not valid, or undefined if it is. */
 export function findingOf({ shown }: FormAttempts): string | undefined {
   if (shown === undefined || shown.record.verdict === 'valid') return undefined
-  const { facts, results, stopped, verdict, violations: [violation] = [] } = shown.record
-  const refuted = facts.find(({ kind, status }) => kind === 'held' && status === 'refuted')
+  const { facts, results, stopped, verdict } = shown.record
   if (verdict === 'invalid') {
-    const isByFact =
-      concludeFacts(facts) === 'violated' && (violation !== 'lost-write' || refuted?.symptom === 'old-value')
-    const ofTerms = results.find(({ checker }) => checker === 'terms')?.anomalies.find(({ name }) => name === violation)
-    const sentence = (ofTerms ?? (isByFact ? refuted : results.flatMap(({ anomalies }) => anomalies)[0]))?.sentence
-    return violation && sentence ? `${VIOLATIONS[violation]}: ${sentence}` : sentence
+    const [worst] = observationsOf(shown.record)
+    if (worst !== undefined) return `${worst.headline}: ${worst.sentence}`
+    const refuted = concludeFacts(facts) === 'violated' ? facts.find(({ status }) => status === 'refuted') : undefined
+    return (refuted ?? results.flatMap(({ anomalies }) => anomalies)[0])?.sentence
   }
   return (
     findingsIn(shown.record)[0]?.sentence ??

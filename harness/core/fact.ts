@@ -33,9 +33,9 @@ export type Fact = {
   readonly guess?: Guess
   /** What the read that refuted this showed: a stale value, an old one even after a later commit, or a wrong element of a collection. */
   readonly symptom?: 'stale' | 'old-value' | 'missing' | 'doubled' | 'removed'
-  /** Set if that read found no value at all, although several had been written. */
+  /** Only the records of earlier releases have this. */
   readonly missesEarlierWrites?: true
-  /** Set if the lost write was acknowledged only after another write had replaced it. */
+  /** Only the records of earlier releases have this. */
   readonly isLateAnswer?: true
   /** Set if the check failed on an observed event, so that waiting longer could not have helped. The flag is not stored. */
   readonly isWitnessed?: true

@@ -1,8 +1,6 @@
 /** Says how a form has ended while later ones still run, so that an author can start on a bug before the command ends. */
-import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
-import { cluesOf, isClosingLoss } from '../diagnosis/raft-clues.ts'
-import { findingsOf, textOf } from '../diagnosis/raft-diagnosis.ts'
+import { failuresOf, provedCauses } from '../diagnosis/raft-diagnosis.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { asSentence, counted, wrapped } from '../format.ts'
 import { findingOf, formName, resultOf } from '../guarantee-cases.ts'
@@ -17,10 +15,11 @@ export function formProgress(form: FormAttempts, done: number, all: number, isUn
   const headline = `${done}/${all}  ${formName(form.plan)}: ${isUntested ? 'no verdict' : phrase}`
   if (verdict !== 'invalid' || form.shown === undefined) return headline
   const finding = findingOf(form)
+  const further = failuresOf(form.shown.record).slice(1)
   const paragraphs = [
     ...(finding === undefined ? [] : [asSentence(clipped(visibleLine(finding), LONGEST_SENTENCE))]),
-    ...divergenceIn(form.shown.record),
-    ...causesIn(form.shown.record),
+    ...further.map(({ headline, sentence }) => `${headline}: ${clipped(visibleLine(sentence), LONGEST_SENTENCE)}.`),
+    ...provedCauses(form.shown.record).map(({ name, mistake }) => `Cause (${name}): ${mistake}`),
   ]
   const lines = paragraphs.flatMap((paragraph) => wrapped(paragraph, WIDTH - INDENT.length))
   return [headline, ...lines, `report: ${form.shown.folder}/report.html`].join(`\n${INDENT}`)
@@ -31,20 +30,4 @@ export function formsCount(forms: readonly FormAttempts[], all: number): string 
   const having = (verdict: Verdict) => forms.filter((form) => resultOf(form).verdict === verdict).length
   const [held, failed] = [having('valid'), having('invalid')]
   return `Of ${counted(all, 'form')}, ${held} held, ${failed} failed and ${all - held - failed} gave no verdict.`
-}
-
-function divergenceIn(record: ScriptRecord): readonly string[] {
-  return cluesOf([record]).flatMap(({ name, sentence }) => (name === record.divergence ? asSentence(sentence) : []))
-}
-
-/** One form is little evidence, and the diagnosis at the end may choose otherwise. Of several failures, each gets its own cause. */
-function causesIn(record: ScriptRecord): readonly string[] {
-  const findings = findingsOf([record])
-  return findings.flatMap(({ failures, best }) => {
-    const isLikely = best.length === 1 && !failures.every(isClosingLoss)
-    const label = isLikely ? 'Likely cause' : 'Possible cause'
-    const causes = best.map(({ name, mistake }) => `${label} (${name}): ${mistake}`)
-    if (findings.length === 1 || causes.length === 0) return causes
-    return [`Failed: ${textOf(failures.map(({ form: _, ...clue }) => clue))}.`, ...causes]
-  })
 }

@@ -11,28 +11,14 @@ async function progressOf(set, change = (attempts) => attempts, form = 'holders-
   return { text: formProgress(change(attempts), 2, 21), folder: attempts.shown.folder, attempts }
 }
 
-it('a form that has failed prints its finding, its cause and its page at once', async () => {
+it('a form that has failed prints its finding and its page at once', async () => {
   const { text, folder } = await progressOf(['bug=ack-on-leader-write'])
   expect(text).toMatch(/^2\/21 {2}committed-write-survives:holders-crash: .*\n +An acknowledged write was lost/)
-  expect(text).toMatch(/Likely cause \([a-z-]+\): /)
+  expect(text).not.toMatch(/cause/i)
   expect(text.endsWith(` ${folder}/report.html`)).toBe(true)
 })
 
-it('a loss that only the closing reads found has no likely cause, and says how the nodes differed', async () => {
-  const closing = { checker: 'closing-reads', verdict: 'invalid', anomalies: [{ name: 'lost-write', ops: [] }] }
-  const loss = { verdict: 'invalid', results: [closing], violations: ['lost-write'], divergence: 'cured-by-restart' }
-  const withLoss = ({ shown: { record, folder }, results, ...rest }) => ({
-    ...rest,
-    results: results.map((result) => ({ ...result, verdict: 'invalid' })),
-    shown: { folder, record: { ...record, ...loss } },
-  })
-  const { text } = await progressOf([], withLoss, 'first-read')
-  expect(text).toMatch(
-    /The nodes had different states, and agreed after a restart\.\s+Possible cause \(vote-ignores-log/,
-  )
-})
-
-it.each(STALL_NAMES)('a stale read beside %s gets a cause for each, and violates no guarantee', async (name) => {
+it.each(STALL_NAMES)('a stale read beside %s says both, and violates no guarantee', async (name) => {
   const violations = ['stale-read', name]
   const stall = { status: 'found', sign: 'lagging', sentence: 'n1 never caught up' }
   const stalled = {
@@ -47,7 +33,7 @@ it.each(STALL_NAMES)('a stale read beside %s gets a cause for each, and violates
   })
   const { text } = await progressOf(['bug=leader-local-read'], withStall, 'deposed-leader-reads')
   expect(text.replaceAll(/\s+/g, ' ')).toMatch(
-    /: stale read .* Failed: .* cause \(follower-left-behind\).* Failed: .* cause \(local-read\)/,
+    /: stale read A client read an old value: .* The cluster .*: n1 never caught up\./,
   )
 })
 

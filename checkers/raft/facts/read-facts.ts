@@ -18,16 +18,14 @@ export function areFresh(history: History, reads: readonly NotedOperation[]): Ru
   if (reads.length === 0) return unknown('no read was noted')
   const answered = reads.filter(({ completion }) => completion?.type === 'ok')
   for (const read of answered) {
-    const writes = acknowledgedBy(history, read.invocation, 'write')
-    const last = writes.at(-1)
+    const last = acknowledgedBy(history, read.invocation, 'write').at(-1)
     if (last === undefined) return unknown('no write was acknowledged before the read')
     const seen = seenBy(read.completion)
     if (seen === last.value) continue
-    const finding = witnessed(
+    return witnessed(
       `a read at ${read.invocation.node} returned ${JSON.stringify(seen)}, but the last acknowledged write was ${last.value}`,
       [{ op: last.index, shows: 'the acknowledged write' }, shown(read)],
     )
-    return seen === null && writes.length > 1 ? { ...finding, missesEarlierWrites: true } : finding
   }
   const sentence = answered.length === 0 ? 'no read succeeded' : 'each read returned the last acknowledged write'
   return proved(sentence, reads.map(shown))

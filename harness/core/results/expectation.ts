@@ -9,7 +9,7 @@ import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
 
-type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals'>>
+type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals' | 'violations'>>
 
 /** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system, and expecting one excuses no defect. */
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
@@ -56,7 +56,8 @@ export function expectableIn(record: Checked): readonly string[] {
   const groups = new Set(broken.flatMap(({ group }) => group ?? []))
   const names = broken.flatMap(namesOf)
   // A directed scenario may prove a loss from the nodes' logs, and then only its totals have it.
-  const isCounted = Boolean(record.totals?.lost?.count)
+  // An attempt counts no loss if its replicas only differ, but still matches the names that earlier releases gave that.
+  const isCounted = Boolean(record.totals?.lost?.count) || record.violations?.includes('lost-write') === true
   if (isCounted) groups.add(ANY_LOSS)
   // The totals of a set call a lost element a lost write too.
   const hasLostWrite = (isCounted && record.totals?.noun === 'write') || names.includes('lost-element')

@@ -21,6 +21,7 @@ import type { Confirmation } from './confirmation.ts'
 import type { Declared } from './declared.ts'
 import { type ExitRecord, SERVERS } from './exits.ts'
 import type { LogQuote } from './log-quote.ts'
+import { DAMAGE_HEADLINES, type WriteDamage } from './missed-write.ts'
 import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { Totals } from './totals.ts'
 
@@ -134,6 +135,22 @@ export type Stall = {
 
 export const TERM_VIOLATIONS = ['two-leaders', 'term-went-back'] as const
 
+/** What became of a write that a read missed. `sentence` has the evidence. */
+export type Damage = {
+  readonly kind: WriteDamage
+  readonly sentence: string
+  /** If set, the write was due because a client had read it. It may never have been acknowledged. */
+  readonly wasOnlyRead?: true
+  /** If set, a later read showed the write, and no closing read missed it. */
+  readonly wasSeenLater?: true
+}
+
+export function damageHeadline({ kind, wasOnlyRead }: Damage): string {
+  if (wasOnlyRead && kind === 'lost') return 'A write that a client had read was lost'
+  return wasOnlyRead && kind === 'missed' ? 'A read missed a write that a client had read' : DAMAGE_HEADLINES[kind]
+}
+
+/** `lost-write` stands for any miss after a later commit, and `stale-read` for any other. The record's `damage` says which it was. */
 export type Violation = 'lost-write' | 'stale-read' | (typeof TERM_VIOLATIONS)[number] | StallName
 
 export type ScriptRecord = Retrying & {
@@ -166,6 +183,8 @@ export type ScriptRecord = Retrying & {
   readonly totals?: Totals | undefined
   /** What an invalid attempt from outside has shown. The list is empty if it is something else, such as a write applied twice. */
   readonly violations?: readonly Violation[]
+  /** The worst fate of a write that a read missed, in an invalid attempt from outside. The records of earlier releases lack it. */
+  readonly damage?: Damage
   /** This is set if a connected majority committed no write. */
   readonly stall?: Stall
   /** This is set if the cluster committed no write even after every fault had healed. The records of earlier releases lack it. */

@@ -189,7 +189,9 @@ function appliesOnce({ own: [read] }: Given): Ruling {
   if (seen === LATER) return proved(`${where} returned the later value`, [shown(read)])
   // Any other value means a loss, which the closing reads report.
   if (seen !== NEW) return unknown(`${where} returned ${seen}, which is neither of the two values`)
-  return witnessed(`${where} returned ${NEW} again, although ${LATER} had replaced it`, [shown(read)])
+  return witnessed(`${where} returned ${NEW}, although the later write of ${LATER} had been acknowledged`, [
+    shown(read),
+  ])
 }
 
 /** The write may appear late, because its leader can send it again. But it must stay once a client has learnt of it. */
@@ -200,11 +202,10 @@ function staysOnceShown({ own, write }: Given): Ruling {
     const sign = signs.find(({ completion }) => completion?.type === 'ok' && completion.index < read.invocation.index)
     if (sign === undefined) continue
     const earlier = `${sign.invocation.node} ${sign === write ? 'acknowledged' : 'returned'} the write`
-    const finding = witnessed(
+    return witnessed(
       `${earlier}, but a later read at ${read.invocation.node} returned ${seenBy(read.completion)}`,
       [sign, read].map(shown),
     )
-    return sign === write && read !== misses[0] ? { ...finding, isLateAnswer: true } : finding
   }
   return proved('no read lacked the write after a client had learnt of it', own.map(shown))
 }

@@ -161,10 +161,12 @@ export async function repeatTry(prepared: PreparedAttempt, out: string, observer
  */
 function jsonOf({ plan, results, kept }: SimulatedForm) {
   const violations = [...new Set(results.flatMap((result) => result.violations ?? []))]
+  const damages = [...new Set(results.flatMap(({ damage }) => damage ?? []))]
   return {
     plan,
     ...countsOf(results),
     ...(violations.length > 0 && { violations }),
+    ...(damages.length > 0 && { damages }),
     kept: kept.flatMap((tries) => tries.map(({ folder }) => folder)),
   }
 }

@@ -37,7 +37,17 @@ import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attemp
 
 type JudgedTry = Pick<
   ScriptRecord,
-  'outcome' | 'verdict' | 'facts' | 'results' | 'stopped' | 'timings' | 'triesMax' | 'violations' | 'totals' | 'stall'
+  | 'outcome'
+  | 'verdict'
+  | 'facts'
+  | 'results'
+  | 'stopped'
+  | 'timings'
+  | 'triesMax'
+  | 'violations'
+  | 'damage'
+  | 'totals'
+  | 'stall'
 >
 
 /**
@@ -78,6 +88,7 @@ export function simulate(
       results.every((each) => each.isMonitor || each.verdict !== 'invalid')
     const found = verdict === 'invalid' && {
       ...(judged.violations && { violations: judged.violations }),
+      ...(judged.damage && { damage: judged.damage.kind }),
       ...(isByMonitors && { isByMonitors }),
     }
     const kinds = verdict !== 'valid' && { kinds: expectableIn(judged) }

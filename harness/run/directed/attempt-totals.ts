@@ -10,7 +10,7 @@ import type { ClosingReads } from './closing-reads.ts'
 import { registerCalls } from './register-calls.ts'
 
 export function attemptTotals(
-  { verdict, results, violations }: Pick<ScriptRecord, 'verdict' | 'results' | 'violations'>,
+  { verdict, results, violations, damage }: Pick<ScriptRecord, 'verdict' | 'results' | 'violations' | 'damage'>,
   evidence: ScriptEvidence,
   schema: OpSchema,
   closing?: ClosingReads,
@@ -28,11 +28,11 @@ export function attemptTotals(
     return { ...totals, readBack: writesReadBack(evidence, closing.reads) }
   if (violations === undefined && !totals.stale?.count) return totals
   // To linearizability, a lost write looks like a stale read. The closing reads or the members' logs tell them apart.
-  const lost = violations ? Number(violations.includes('lost-write')) : lostInLogs(evidence)
-  const isStale = violations?.includes('stale-read') ?? lost === 0
+  const lost = violations ? Number(damage?.kind === 'lost' && !damage.wasOnlyRead) : lostInLogs(evidence)
+  const isStale = violations ? damage?.kind === 'stale' : lost === 0
   return {
     ...totals,
-    lost: totals.lost?.count ? totals.lost : { count: lost, isExact: false },
+    lost: totals.lost?.count && (lost > 0 || damage === undefined) ? totals.lost : { count: lost, isExact: false },
     stale: isStale && totals.stale?.count ? totals.stale : totals.stale && { count: Number(isStale), isExact: false },
   }
 }

@@ -1,12 +1,12 @@
 /**
  * Ends an attempt from outside. Each member is made the leader in turn, since a follower may forward its reads, and is asked for a
- * sample of the acknowledged writes. Every read follows a committed write, so a miss here is a loss and not a stale read.
+ * sample of the acknowledged writes. Every read follows a committed write, so a node that misses a write here does not merely lag.
  */
 import { commit, elect, firstToServe } from '../../contracts/outside-steps.ts'
 import type { Script } from '../../contracts/script.ts'
 import type { Steps } from '../../contracts/script-runtime.ts'
 import { cut, kill, now, SCRIPT_KEY, sleep, start } from '../../contracts/script-steps.ts'
-import { visibleCommit } from '../../contracts/visible-commit.ts'
+import { anyVisibleWrite, barrier } from '../../contracts/visible-commit.ts'
 import { isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { ScriptRecord, Stall } from '../../core/results/script-record.ts'
 import { missedBy, registerCalls } from './register-calls.ts'
@@ -17,16 +17,21 @@ const ELECTION_MS = 30_000
 const SETTLING_MS = 2_000
 const KEYS_OF_EACH_KIND = 10
 
-export type ClosingReads = Pick<ScriptRecord, 'divergence'> & {
-  /** The indexes of the reads that count. They are absent if a simulated history leaves them out. */
+export type ClosingReads = Pick<ScriptRecord, 'divergence' | 'damage'> & {
+  /** The indexes of the reads that count. They are absent if a simulated history leaves them out, and `damage` then has their result. */
   readonly reads?: readonly number[]
   /** If those reads disagreed, all nodes were restarted, and these reads followed. */
   readonly readsAfterRestart?: readonly number[]
+  /** Those of both rounds that a node answered while cuts made it the leader. The attempts of earlier releases lack them. */
+  readonly readsAtLeaders?: readonly number[]
   /** Why the reads ended before every member had led. */
   readonly problem?: string
   /** This is set if the healed cluster committed no write. */
   readonly stall?: Stall
 }
+
+/** The reads add their indexes to these lists, and the keys of some barriers to `keys`. */
+type Round = { readonly keys: Set<string>; readonly reads: number[]; readonly readsAtLeaders: number[] }
 
 /** Returns the stall of the healed cluster if the store is to blame for it, and not a slow machine or a broken client. */
 export function unservedIn(closing: ClosingReads | undefined): Stall | undefined {
@@ -35,25 +40,28 @@ export function unservedIn(closing: ClosingReads | undefined): Stall | undefined
 
 export function* closingReads(parts: StallParts): Steps<ClosingReads> {
   const reads: number[] = []
+  const readsAtLeaders: number[] = []
   // A store may answer a missing key with an error. A simulated seed keeps the reads of its history.
   const isWritten = (key: string) => parts.ops.some((op) => isClientOp(op) && op.f === 'write' && op.key === key)
-  const keys = sampleOf(parts.ops).filter((key) => parts.watch.isSimulated || isWritten(key))
+  const keys = new Set(sampleOf(parts.ops).filter((key) => parts.watch.isSimulated || isWritten(key)))
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
   parts.conductor.phase('final')
   const stall = yield* awaitCommit(parts)
   if (stall !== undefined) return { reads, stall }
-  const problem = yield* problemOf(parts, readUnderEachLeader(parts, keys, reads))
+  const problem = yield* problemOf(parts, readUnderEachLeader(parts, { keys, reads, readsAtLeaders }))
   if (problem !== undefined) {
     yield* noteStall(parts)
     const later = yield* awaitCommit(parts)
-    return { reads, problem, ...(later && { stall: later }) }
+    return { reads, readsAtLeaders, problem, ...(later && { stall: later }) }
   }
-  if (!disagree(parts.ops, reads)) return { reads }
+  if (!disagree(parts.ops, reads)) return { reads, readsAtLeaders }
   // A restart rebuilds the state from the log, so it tells a wrong log from an entry that was applied too early.
   const again: number[] = []
-  if ((yield* problemOf(parts, readAfterRestart(parts, keys, again))) !== undefined) return { reads }
+  const restarted = readAfterRestart(parts, { keys, reads: again, readsAtLeaders })
+  if ((yield* problemOf(parts, restarted)) !== undefined) return { reads, readsAtLeaders }
   return {
     reads,
+    readsAtLeaders,
     readsAfterRestart: again,
     divergence: disagree(parts.ops, again) ? 'survives-restart' : 'cured-by-restart',
   }
@@ -64,10 +72,10 @@ function disagree(ops: readonly Op[], reads: readonly number[]): boolean {
   return answers.some((same) => same.some(({ value }) => value !== same[0]?.value))
 }
 
-function* readAfterRestart(parts: StallParts, keys: readonly string[], reads: number[]): Script {
+function* readAfterRestart(parts: StallParts, round: Round): Script {
   yield* kill(...parts.members)
   yield* start(...parts.members)
-  yield* readUnderEachLeader(parts, keys, reads)
+  yield* readUnderEachLeader(parts, round)
 }
 
 /** Chooses keys that a read has missed, keys that were acknowledged last before a fault, and keys from the whole attempt. */
@@ -84,9 +92,21 @@ function sampleOf(ops: readonly Op[]): readonly string[] {
   return [...new Set([SCRIPT_KEY, ...sampled])]
 }
 
-function* readUnderEachLeader({ members, ops }: StallParts, keys: readonly string[], reads: number[]): Script {
-  function* readSample(among: readonly string[]): Script {
-    const readers = [...new Set([yield* visibleCommit(among, ELECTION_MS), ...among])]
+function* readUnderEachLeader({ members, ops, watch }: StallParts, { keys, reads, readsAtLeaders }: Round): Script {
+  const electable = members.length < 3 ? [] : members
+  const waiting = new Set(electable)
+  let hasVanished = false
+  function* readSample(among: readonly string[], leader?: string): Script {
+    const { key: written, reader } = yield* barrier(among, ELECTION_MS)
+    // Only the first barrier that vanishes is read from every member, since a store may drop each of them.
+    if (reader === undefined && !hasVanished) {
+      hasVanished = true
+      keys.add(written)
+      for (const node of electable) waiting.add(node)
+    }
+    // A follower may show this barrier late, and the members' answers then prove that it was only stale.
+    if (leader === undefined && !watch.isSimulated) keys.add(written)
+    const readers = [...new Set([reader ?? (yield* anyVisibleWrite(among, ELECTION_MS)), ...among])]
     const settledNs = (yield* now()) + SETTLING_MS * 1e6
     for (const key of keys) {
       const read = () => firstToServe(readers, { f: 'read', key, value: null }, ELECTION_MS)
@@ -96,17 +116,18 @@ function* readUnderEachLeader({ members, ops }: StallParts, keys: readonly strin
         served = yield* read()
       }
       reads.push(served.operation)
+      if (served.node === leader) readsAtLeaders.push(served.operation)
     }
   }
-  yield* readSample(members)
-  const waiting = new Set(members.length < 3 ? [] : members)
+  yield* readSample(members, members.length === 1 ? members[0] : undefined)
   // The present leader comes first, and then a follower of each leader, because that order takes the fewest elections.
   let majority = [(yield { do: 'leader' }).leader ?? '']
   while (waiting.size > 0) {
     const order = members.toSorted((a, b) => Number(majority.includes(b)) - Number(majority.includes(a)))
     const node = order.find((each) => waiting.has(each)) as string
     majority = [node, ...(yield* elect(node, order, ELECTION_MS)).followers]
-    yield* readSample(majority)
+    // A follower's answer may be its own or its leader's. A simulated seed keeps its history, in which a follower may be asked.
+    yield* readSample(watch.isSimulated ? majority : [node], node)
     waiting.delete(node)
   }
   yield* cut({})

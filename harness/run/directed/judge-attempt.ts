@@ -12,6 +12,7 @@ import type { ScriptEvidence } from '../../contracts/script.ts'
 import { because, type Doubt, doubtsOf } from '../../core/doubts/doubt.ts'
 import { messageOf } from '../../core/errors.ts'
 import { concludeFacts, type Fact, LOGS_FACT, type ScenarioOutcome } from '../../core/fact.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
 import { failedAssertion, scenarioThrew } from '../../core/plan/users-error.ts'
 import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import { assertionRows } from '../../core/results/assertion.ts'
@@ -27,11 +28,13 @@ import {
   type ScriptRecord,
 } from '../../core/results/script-record.ts'
 import { failureRows } from '../../core/results/system-failure.ts'
+import { nodesWithClients } from '../../core/roles.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { Sequence } from '../../core/sequence.ts'
 import { type CheckResult, type FailedAssertion, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 import { type Attempted, checksOf, isFromOutside } from './attempt-clients.ts'
+import { damageOfAttempt } from './attempt-damage.ts'
 import type { AttemptFacts } from './attempt-files.ts'
 import { attemptTotals } from './attempt-totals.ts'
 import { unservedIn } from './closing-reads.ts'
@@ -50,7 +53,7 @@ export type FinishedAttempt = Attempted & {
 /** The result of an attempt, without the details that only its report needs. */
 export type Judgement = Pick<
   ScriptRecord,
-  'outcome' | 'verdict' | 'facts' | 'results' | 'triesMax' | 'violations' | 'totals'
+  'outcome' | 'verdict' | 'facts' | 'results' | 'triesMax' | 'violations' | 'damage' | 'totals'
 >
 
 /**
@@ -61,7 +64,8 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const { scenario, spec, details, evidence } = judged
   const { stopped, triesMax, monitors = [] } = details
   const checks = checksOf(judged)
-  const closing = details.closing?.reads && judgeClosing(details.closing, evidence.history, spec.weakReads)
+  const replicas = nodesWithClients(nodesOfScenario(spec), spec.roles ?? judged.system.roles)
+  const closing = details.closing?.reads && judgeClosing(details.closing, evidence.history, replicas, spec.weakReads)
   const results = [
     ...failureRows(details.failures ?? []),
     ...(closing ? [closing.result] : []),
@@ -88,13 +92,16 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const verdict = verdictOf(ofFacts, results)
   // Monitors of Raft's internal rules that found nothing are listed, but do not affect the verdict: they ignore what clients saw.
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
-  const violations = isFromOutside(judged) && verdict === 'invalid' && { violations: violationsOf({ facts, results }) }
-  const totals = attemptTotals({ verdict, results, ...violations }, evidence, checks.facts.schema, details.closing)
+  const violations = isFromOutside(judged) && verdict === 'invalid' ? violationsOf({ facts, results }) : undefined
+  const damage =
+    violations && (details.closing?.damage ?? damageOfAttempt(closing?.damaged ?? [], { facts, results, violations }))
+  const found = { ...(violations && { violations }), ...(damage && { damage }) }
+  const totals = attemptTotals({ verdict, results, ...found }, evidence, checks.facts.schema, details.closing)
   return {
     outcome,
     verdict,
     totals,
-    ...violations,
+    ...found,
     facts,
     results: [...results, ...silent],
     ...(triesMax && { triesMax }),
@@ -137,7 +144,7 @@ function withoutRecovery(stated: Fact): Fact {
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, spec, details, evidence } = judged
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
-  const { outcome, verdict, totals, facts, results, triesMax, violations } = judgeAttempt(judged)
+  const { outcome, verdict, totals, facts, results, triesMax, violations, damage } = judgeAttempt(judged)
   const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   // Under load, AppendEntries would crowd elections out of the report, so they are shown only if the scenario tracks a specific entry.
   const numbers = spec.load === undefined ? notes.numbers : { i: Number.POSITIVE_INFINITY, ...notes.numbers }
@@ -167,6 +174,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(verdict === 'unknown' && { doubts: [...scriptDoubts(outcome, facts, stopped), ...doubtsOf({ results })] }),
     totals,
     ...(violations && { violations }),
+    ...(damage && { damage }),
     ...(details.stall && { stall: details.stall }),
     ...(closingStall && { closingStall }),
     ...(details.closing?.divergence && { divergence: details.closing.divergence }),

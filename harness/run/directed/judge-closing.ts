@@ -1,15 +1,17 @@
-/** Uses the closing reads to keep three results apart: a write was lost, a read was stale, or the cluster never served again. */
+/** Judges the closing reads: whether a node lacks a write after a later commit, or the cluster never served again. */
 
+import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import { because } from '../../core/doubts/doubt.ts'
 import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { isClientOp, isFaultOp } from '../../core/history/op.ts'
-import { listed } from '../../core/listed.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
 import {
   type AttemptSpec,
   CLOSING_READS,
+  type Damage,
+  damageHeadline,
   isMissExcused,
   isStallName,
   type ScriptRecord,
@@ -19,43 +21,54 @@ import {
   type Violation,
 } from '../../core/results/script-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
+import { byGravity, type DamagedKey, damageOfKey } from './attempt-damage.ts'
 import { type ClosingReads, unservedIn } from './closing-reads.ts'
 import { confirmedFamilies } from './default-facts.ts'
 import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 
 export type JudgedClosing = {
   readonly result: CheckResult
+  /** The keys on which a read missed a write, with the worst first. */
+  readonly damaged: readonly DamagedKey[]
   /** The earlier reads that missed a write. Every closing read showed that write, and one of them was at the same node. */
   readonly staleReads: readonly number[]
   /** These reads missed a write that every closing read showed, but the closing reads ended before their node answered one. */
   readonly undecidedReads: readonly number[]
 }
 
-export function judgeClosing(closingReads: ClosingReads, history: History, hasWeakReads = false): JudgedClosing {
-  const { reads = [], readsAfterRestart = [], problem } = closingReads
+export function judgeClosing(
+  closingReads: ClosingReads,
+  history: History,
+  replicas: readonly string[],
+  hasWeakReads = false,
+): JudgedClosing {
+  const { reads = [], problem } = closingReads
   // If a node never got to lead, its miss proves no loss while the others have the write. A weak read follows a proof that it had caught up.
   const hasEndedEarly = problem !== undefined && !hasWeakReads
   const unserved = unservedIn(closingReads)
-  const anomalies: Anomaly[] = []
+  const damaged: (DamagedKey & { readonly anomaly?: Anomaly })[] = []
   const staleReads: number[] = []
   const undecidedReads: number[] = []
   for (const calls of registerCalls(history.ops()).values()) {
     const closing = calls.filter(({ index }) => reads.includes(index))
     const misses = calls.filter((call) => missedBy(call, calls))
-    const lacking = closing.filter((read) => misses.includes(read))
-    if (lacking.length === 0) {
-      for (const { node, index } of misses) {
-        if (closing.some((read) => read.node === node)) staleReads.push(index)
-        else if (hasEndedEarly && closing.length > 0) undecidedReads.push(index)
-      }
-      continue
+    const lacking = closing.find((read) => misses.includes(read))
+    const miss = lacking ?? misses.at(-1)
+    const found = miss && damageOfKey(miss, calls, closingReads, replicas)
+    if (found) {
+      const isAnomaly = lacking !== undefined || found.damage.kind === 'lost'
+      damaged.push({ ...found, ...(isAnomaly && { anomaly: anomalyOf(miss, calls, found.damage) }) })
     }
-    const again = calls.filter(({ index }) => readsAfterRestart.includes(index))
-    const loss = lossOf(lacking, calls, again.length > 0 && !again.some((read) => misses.includes(read)))
-    // Reports quote the first anomaly under the headline of the worst.
-    if (anomalies.every(({ name }) => name !== loss.name))
-      anomalies[loss.name === 'lost-write' ? 'unshift' : 'push'](loss)
+    for (const { node, index } of lacking ? [] : misses) {
+      if (closing.some((read) => read.node === node)) staleReads.push(index)
+      else if (hasEndedEarly && closing.length > 0) undecidedReads.push(index)
+    }
   }
+  // Of equally damaged keys, the one that the script has tested makes the best example.
+  damaged.sort((a, b) => byGravity(a.damage, b.damage) || Number(b.key === SCRIPT_KEY) - Number(a.key === SCRIPT_KEY))
+  const anomalies = ['lost-write', 'vanished-effect'].flatMap(
+    (name) => damaged.find(({ anomaly }) => anomaly?.name === name)?.anomaly ?? [],
+  )
   if (unserved && beyondRaft(confirmedFamilies(history)) === undefined)
     anomalies.push({ name: 'no-write-served', sentence: `after every fault had healed, ${unserved.sentence}`, ops: [] })
   const isUnread = anomalies.length === 0 && reads.length === 0
@@ -70,6 +83,7 @@ export function judgeClosing(closingReads: ClosingReads, history: History, hasWe
       totals,
       stats: { reads: reads.length },
     },
+    damaged,
     staleReads,
     undecidedReads,
   }
@@ -109,15 +123,13 @@ export function recheckStall(
   return [{ checker: reported.checker, opinion: isConfirmed ? 'agrees' : 'disagrees', steps: history.length }]
 }
 
-function lossOf(lacking: readonly RegisterCall[], calls: readonly RegisterCall[], isCured: boolean): Anomaly {
-  const read = lacking[0] as RegisterCall
+/** `expect` and `known` match the name, so it stays the same whether or not other replicas have the write. */
+function anomalyOf(read: RegisterCall, calls: readonly RegisterCall[], damage: Damage): Anomaly {
   const due = missedBy(read, calls) as RegisterCall
-  const nodes = new Set(lacking.flatMap(({ node = [], value }) => (value === read.value ? node : [])))
-  const promise = `${due.node} ${due.f === 'write' ? 'acknowledged the write of' : 'answered a read with'} ${due.value}`
-  const cure = isCured ? '. No read missed it after a restart of all nodes, so their logs may still have it' : ''
   return {
     name: due.f === 'write' ? 'lost-write' : 'vanished-effect',
-    sentence: `key '${read.key}': ${promise}, but ${listed([...nodes])} returned ${JSON.stringify(read.value)} even after a later commit${cure}`,
+    ...(damage.kind !== 'lost' && { headline: damageHeadline(damage) }),
+    sentence: damage.sentence,
     ops: [due.index, due.end, read.index, read.end],
     key: read.key,
   }
@@ -137,7 +149,7 @@ export function withoutStaleness(stated: Fact, closing: JudgedClosing | undefine
     return { ...rest, sentence: `${stated.sentence}; ${doubt}`, status: 'unknown' }
   }
   if (!restsOn(closing.staleReads)) return stated
-  const sentence = `${stated.sentence}; that read was only stale, since the closing reads show the write`
+  const sentence = `${stated.sentence}; but the closing reads did not miss that write`
   return { ...rest, sentence, ...(hasWeakReads ? { kind: 'reached' } : { status: 'proved' }) }
 }
 

@@ -108,13 +108,14 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): SimulatedAtte
 
 /** A seed keeps the history that it had in earlier releases. So the closing reads are stored only if they change the result. */
 function shortened(whole: SimulatedAttempt, history: History): SimulatedAttempt {
-  const { reads, readsAfterRestart, ...closing } = whole.details.closing ?? {}
+  const { reads, readsAfterRestart, readsAtLeaders, ...closing } = whole.details.closing ?? {}
   const details = { ...whole.details, closing }
   const short = { ...whole, details, evidence: { ...whole.evidence, history }, longerHistory: whole.evidence.history }
   if (details.stall !== undefined) return whole
   const judged = judgeAttempt(whole)
   if (judged.verdict !== 'invalid') return short
-  return hasResult(short, judged) ? short : whole
+  if (!hasResult(short, judged)) return whole
+  return { ...short, details: { ...details, closing: { ...closing, ...(judged.damage && { damage: judged.damage }) } } }
 }
 
 export function hasResult(attempt: FinishedAttempt, result: Judgement): boolean {

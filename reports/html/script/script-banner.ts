@@ -7,15 +7,15 @@ import { kindsOf } from '../../../harness/core/results/expectation.ts'
 import { isStallName, type ScriptRecord, whyNotReached } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../declared.ts'
 import { safeSettingsStep } from '../../diagnosis/next-step.ts'
-import { conclusionOf, findingsOf, textOf } from '../../diagnosis/raft-diagnosis.ts'
+import { provedCauses } from '../../diagnosis/raft-diagnosis.ts'
 import { blamedRows, settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { leadFinding } from '../../doubt-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
-import { firstGuess, formName, systemName, VIOLATIONS } from '../../guarantee-cases.ts'
+import { firstGuess, observationsOf, systemName } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
-import { definition, keyFigure, note, tag, totalFigures, verdictCard } from '../blocks.ts'
+import { definition, keyFigure, tag, totalFigures, verdictCard } from '../blocks.ts'
 import { confirmationList } from '../confirmation.ts'
 import { crashBlocks } from '../crashes.ts'
 import { anomalyQuote, findingBlocks } from '../doubts.ts'
@@ -44,7 +44,7 @@ const REFUTED_SHOWN = 4
 
 /** Returns the banner's title and explanation. A violation that a checker found overrides the scenario's own passing assertions. */
 export function attemptHeadline(record: ScriptRecord): readonly [headline: string, meaning: string] {
-  const { outcome, verdict, facts, violations = [] } = record
+  const { outcome, verdict, facts } = record
   const anomalies = record.results.flatMap((result) => result.anomalies)
   if (areOnlyAssertions(anomalies.map(({ name }) => name)))
     return [clipped(anomalies[0]?.headline ?? '', 300), 'The scenario stopped there. The checkers found no violation.']
@@ -54,7 +54,8 @@ export function attemptHeadline(record: ScriptRecord): readonly [headline: strin
       clipped(finding.sentence, 300),
       outcome === 'held' ? 'The facts of the scenario are proved.' : MEANING[outcome],
     ]
-  if (violations.length > 0) return [violations.map((each) => VIOLATIONS[each]).join('. '), '']
+  const observed = observationsOf(record).map(({ headline }) => headline)
+  if (observed.length > 0) return [observed.join('. '), '']
   const isByCheckers = facts.some(({ name }) => name === CHECKERS_FACT)
   if (verdict === 'invalid' && (concludeFacts(facts) !== 'violated' || isByCheckers)) {
     const ofFacts =
@@ -87,11 +88,11 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
   ])
   const subtitle = [scriptTitle(record), settings]
   const [headline, meaning] = attemptHeadline(record)
-  const [missed, stall] = [whyNotReached(record), leadingStall(record)]
+  const [missed, lead] = [whyNotReached(record), leadSentence(record)]
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
   return verdictCard(verdict, headline, subtitle, [
     [
-      stall !== undefined && html`<p class="lead">${clipped(stall, LONGEST_SENTENCE)}.</p>`,
+      lead !== undefined && html`<p class="lead">${clipped(lead, LONGEST_SENTENCE)}.</p>`,
       [anomalyQuote(record), findingBlocks(record), crashBlocks(record), causes(record)],
     ],
     missed !== undefined &&
@@ -116,15 +117,13 @@ function leadingStall({ stall, violations }: ScriptRecord): string | undefined {
   return isStallName(String(violations)) && stall?.status === 'found' ? stall.sentence : undefined
 }
 
+function leadSentence(record: ScriptRecord): string | undefined {
+  return record.damage?.sentence ?? leadingStall(record)
+}
+
 function causes(record: ScriptRecord): Content {
-  const entries = findingsOf([record]).map(({ failures, best }) =>
-    definition('Cause', [
-      best.map(({ name, mistake, rule }) => html`<p><b>${mistake}</b> (${name})<br>Raft paper: ${rule}</p>`),
-      html`<p>${conclusionOf(best.length)}</p>`,
-      note(
-        `This rests on this attempt alone, in which ${textOf(failures).replaceAll(` (${formName(record.plan)})`, '')}.`,
-      ),
-    ]),
+  const entries = provedCauses(record).map(({ name, mistake, rule }) =>
+    definition('Cause', html`<p><b>${mistake}</b> (${name})<br>Raft paper: ${rule}</p>`),
   )
   return entries.length > 0 && html`<dl class="cause">${entries}</dl>`
 }
@@ -141,7 +140,7 @@ function explanation(record: ScriptRecord): Markup {
   )
   const ofTerms = results.find(({ checker }) => checker === 'terms')?.anomalies ?? []
   const found = (ofFacts.length > 0 ? [...ofFacts, ...ofTerms] : results.flatMap(({ anomalies }) => anomalies))
-    .filter(({ sentence }) => sentence !== stall)
+    .filter(({ sentence }) => sentence !== leadSentence(record))
     .slice(0, REFUTED_SHOWN)
     .map(({ sentence }) => html`<p>${withNodeNames(record, clipped(sentence, LONGEST_SENTENCE))}</p>`)
   const why = settingSentences(plan, undefined, record.declared).join(' ')

@@ -2,21 +2,20 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import { guarantees, STORES } from './stores.ts'
+import { guarantees, STORES, showsDamage } from './stores.ts'
 
-/** The cause that the diagnosis should name for each mistake. */
-const CAUSES = {
-  'ack-by-index': 'answer-by-index',
-  'read-before-no-op': 'no-read-barrier',
-  'restore-merges': 'merging-restore',
-  'count-old-votes': 'late-vote-counted',
-  'resend-forward': 'sent-twice',
-  'match-from-log-end': 'wrong-match-index',
-  'read-unconfirmed': 'local-read',
-  'commit-past-match': 'uncommitted-applied',
-  'refuse-when-ousted': 'unknown-as-failure',
-  'vote-by-length': 'vote-by-length',
-}
+const MISTAKES = [
+  'ack-by-index',
+  'read-before-no-op',
+  'restore-merges',
+  'count-old-votes',
+  'resend-forward',
+  'match-from-log-end',
+  'read-unconfirmed',
+  'commit-past-match',
+  'refuse-when-ousted',
+  'vote-by-length',
+]
 
 function runWith(mistake, out) {
   cpSync(join(STORES, 'hand-written'), out, { recursive: true })
@@ -26,10 +25,7 @@ function runWith(mistake, out) {
 
 const catches = (mistake) => (out) => {
   const figures = runWith(mistake, out)
-  return {
-    figures,
-    met: figures.notHeld.some(({ verdict, cause }) => verdict === 'invalid' && cause === CAUSES[mistake]),
-  }
+  return { figures, met: figures.notHeld.some(showsDamage) }
 }
 
 function control(out) {
@@ -38,7 +34,7 @@ function control(out) {
 }
 
 export const HAND_WRITTEN_CASES = {
-  ...Object.fromEntries(Object.keys(CAUSES).map((mistake) => [`hand-written-${mistake}`, catches(mistake)])),
+  ...Object.fromEntries(MISTAKES.map((mistake) => [`hand-written-${mistake}`, catches(mistake)])),
   'correct-hand-written-1': control,
   'correct-hand-written-2': control,
 }

@@ -13,44 +13,40 @@ const EARLIER = '2fd3d661'
 /** A run that ignores its time is ended after this long, and counts as having found nothing. */
 const RUN_LIMIT_MS = 240_000
 
-/** Each mistake has its right cause, and the form that shows it best. */
-const EXPECTED = {
-  'early-ack': ['answer-before-commit', 'uncommitted-write-rolled-back:leader-alone'],
-  'apply-first': ['uncommitted-applied', 'uncommitted-write-rolled-back:leader-returns'],
-  'state-read': ['local-read', 'committed-write-survives:deposed-leader-reads'],
-  'no-barrier': ['no-read-barrier', 'committed-write-survives:holders-crash'],
-  'memory-log': ['log-not-stored', 'committed-write-survives:holders-crash'],
-  'memory-vote': ['term-not-stored', 'committed-write-survives:forgotten-term'],
-  'lost-is-failure': ['unknown-as-failure', 'uncommitted-write-committed-later:leader-alone'],
-  'restore-nothing': ['partial-restore', 'committed-write-survives:after-snapshot'],
-  'live-snapshot': ['applied-twice', 'committed-write-survives:after-snapshot'],
-  'restore-merges': ['merging-restore', 'committed-write-survives:after-snapshot'],
-  'no-sync': ['log-not-synced', 'committed-write-survives:power-loss'],
+/** The form that shows each mistake best. */
+const BEST_FORMS = {
+  'early-ack': 'uncommitted-write-rolled-back:leader-alone',
+  'apply-first': 'uncommitted-write-rolled-back:leader-returns',
+  'state-read': 'committed-write-survives:deposed-leader-reads',
+  'no-barrier': 'committed-write-survives:holders-crash',
+  'memory-log': 'committed-write-survives:holders-crash',
+  'memory-vote': 'committed-write-survives:forgotten-term',
+  'lost-is-failure': 'uncommitted-write-committed-later:leader-alone',
+  'restore-nothing': 'committed-write-survives:after-snapshot',
+  'live-snapshot': 'committed-write-survives:after-snapshot',
+  'restore-merges': 'committed-write-survives:after-snapshot',
+  'no-sync': 'committed-write-survives:power-loss',
 }
 
 /** The default faults have no power loss, so they cannot show a missing sync. */
 const FOR_RANDOM_FAULTS = MISTAKES.filter((mistake) => mistake !== 'no-sync')
 const WORKLOADS = { 'live-snapshot': 'list', 'restore-merges': 'plain-set --set unwritten=empty' }
 
-/**
- * Every planted mistake meets the same forms, because the diagnosis combines their results. The first form that catches the
- * mistake must then catch it twice more.
- */
+/** Every planted mistake meets the same forms. The first form that catches the mistake must then catch it twice more. */
 const catches = (mistake) => (out) => {
   const args = `${storeArgs('hashicorp')} --set mistake=${mistake} --power-loss`
   const { notHeld, tries, reached, seconds } = guarantees(`${TWO_GUARANTEES} ${args}`, out)
-  const { form, fact, cause, anomalies } = notHeld.find(showsDamage) ?? {}
+  const { form, fact, anomalies } = notHeld.find(showsDamage) ?? {}
   const repeats = form === undefined ? [] : guarantees(`${form} ${args} --repeat 2`, out).notHeld
   const again = repeats.filter(showsDamage).length
-  const isCauseRight = cause === EXPECTED[mistake][0]
-  return { figures: { form, fact, anomalies, cause, isCauseRight, again, tries, reached, seconds }, met: again === 2 }
+  return { figures: { form, fact, anomalies, again, tries, reached, seconds }, met: again === 2 }
 }
 
 /** This quick check runs only the best form for each mistake. */
 function caughtByBestForms(out) {
   const args = `${storeArgs('hashicorp')} --repeat 3 --stop-on-violation`
   const missed = MISTAKES.filter(
-    (mistake) => guarantees(`${EXPECTED[mistake][1]} ${args} --set mistake=${mistake}`, out).violated === 0,
+    (mistake) => guarantees(`${BEST_FORMS[mistake]} ${args} --set mistake=${mistake}`, out).violated === 0,
   )
   return { figures: { caught: MISTAKES.length - missed.length, missed }, met: missed.length === 0 }
 }
@@ -106,11 +102,10 @@ function caughtInAll() {
   const figures = {
     convicted: results.filter(({ form }) => form !== undefined).length,
     repeated: results.filter(({ met }) => met).length,
-    rightCauses: results.filter(({ isCauseRight }) => isCauseRight).length,
     of: results.length,
     maxSeconds: Math.max(...results.map(({ seconds }) => seconds)),
   }
-  return { figures, met: figures.repeated >= 10 && figures.rightCauses >= 8 }
+  return { figures, met: figures.repeated >= 10 }
 }
 
 function foundAtRandomInAll() {

@@ -36,7 +36,6 @@ export function summaryOf(record) {
     outcome,
     verdict,
     fact: refuted?.name,
-    cause: record.diagnosis?.causes.join(' or '),
     anomalies: anomalyNames(record),
     logs: facts.find(({ name }) => name === LOGS_FACT)?.status,
   }

@@ -17,7 +17,7 @@ export const OWN_RAFT = [
     'mistakes in a store on hashicorp/raft with frequent snapshots, under the forms of the two guarantees, which were written knowing them',
     'mistake-total',
     ([run]) =>
-      `${run.convicted} of ${run.of} caught, ${run.repeated} of them in both repeats too; the right cause and no other named for ${run.rightCauses}; at most ${n(run.maxSeconds)} s`,
+      `${run.convicted} of ${run.of} caught, ${run.repeated} of them in both repeats too; at most ${n(run.maxSeconds)} s`,
   ],
   [
     'the same mistakes under the default random faults, 60 s, one seed',

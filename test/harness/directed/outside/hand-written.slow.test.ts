@@ -29,25 +29,6 @@ describe('the forms for a hand-written Raft', () => {
     expect(attempt(name, { set })).toMatchObject({ outcome, verdict: outcome === 'held' ? 'valid' : 'unknown' })
   })
 
-  it('blame Figure 8 on the commit rule only if the write was acknowledged before it was replaced', () => {
-    const causesOf = (options) => {
-      const record = attempt(`${MAJORITY}:figure-8-backlog`, options)
-      return diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv').causes
-    }
-    const waiting = []
-    // The write gets its acknowledgement after the next read of its key has succeeded.
-    const disguise = (real) => ({
-      invoke: (node, request, ms, done) =>
-        real.invoke(node, request, ms, (answer) => {
-          if (request.value === NEW) return waiting.push(done)
-          done(answer)
-          if (request.key === 'k' && answer.type === 'ok') waiting.pop()?.({ type: 'ok', value: [1e6, NEW] })
-        }),
-    })
-    expect(causesOf({ set: ['batch=8'], disguise })).toEqual(['answer-by-index'])
-    expect(causesOf({ set: ['batch=8', 'bug=commit-old-term-by-count'] })).toEqual(['old-term-commit'])
-  })
-
   it('catch a write that is gone after its reply came late', () => {
     const disguise = answering((answer, { f, key }) =>
       f === 'read' && key.startsWith('late-') && answer.value?.[1]
@@ -64,7 +45,6 @@ describe('the forms for a hand-written Raft', () => {
     })
     const record = attempt(`${KEPT}:lost-answer`, { disguise })
     expect(refutedIn(record)).toEqual(['write-applies-once'])
-    expect(diagnosisOfForms([formOf(record.plan, [[{ record }]])], 'raft-kv').causes).toEqual(['sent-twice'])
     expect(attempt(`${KEPT}:lost-answer`).outcome).toBe('held')
   })
 

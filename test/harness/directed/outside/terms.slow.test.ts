@@ -10,7 +10,7 @@ import { attempt, finished, refutedIn, SURVIVES } from './attempts.ts'
 
 const led = (node, term, fromNs) => ({ node, term, role: 'leader', fromNs, toNs: fromNs + 1e8, answers: 2 })
 
-it('a term that falls fails a form whose facts held, names its cause, and is on the page', () => {
+it('a term that falls fails a form whose facts held, names no cause, and is on the page', () => {
   const held = finished(`${SURVIVES}:first-read`)
   const withTerms = (...spans) => recordOf({ ...held, details: { ...held.details, terms: { spans } } })
   expect(withTerms(led('n1', 3, 0), led('n1', 4, 1e9)).verdict).toBe('valid')
@@ -18,7 +18,9 @@ it('a term that falls fails a form whose facts held, names its cause, and is on 
   expect(record).toMatchObject({ violations: ['term-went-back'], confirmation: { twin: [{ opinion: 'agrees' }] } })
   const form = formOf(record.plan, [[{ record }]])
   expect(findingOf(form)).toBe('A node forgot its term: n1 led term 3 at 0.000 s, but n1 led term 1 at 1.000 s')
-  expect(diagnosisOfForms([form], 'raft-kv').causes).toEqual(['term-not-stored'])
+  expect(diagnosisOfForms([form], 'raft-kv').causes).toEqual([])
+  const twice = withTerms(led('n1', 3, 0), led('n2', 3, 1e9))
+  expect(diagnosisOfForms([formOf(twice.plan, [[{ record: twice }]])], 'raft-kv').causes).toEqual(['two-leaders'])
   expect(scriptReport(record, held.evidence.history)).toMatch(
     /violation in the nodes’ terms.*leader of term 3.*3 \(n1\), 1 \(n1\)/s,
   )

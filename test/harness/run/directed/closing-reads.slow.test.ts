@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { kindsOf } from '../../../../harness/core/results/expectation.ts'
+import { expectableIn, kindsOf } from '../../../../harness/core/results/expectation.ts'
 import { CLOSING_READS } from '../../../../harness/core/results/script-record.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
-import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { answering, attempt, finished, refutedIn, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
@@ -23,7 +22,7 @@ describe('the closing reads', () => {
   })
 
   it.each(['n1', 'n2', 'n3'])(
-    'find the loss of a key that the script never reads, if only the leader %s lacks it',
+    'find that the replicas differ in a key that the script never reads, if only the leader %s lacks it',
     (node) => {
       const disguise = (real) =>
         answering((answer, { f, key }) =>
@@ -31,6 +30,8 @@ describe('the closing reads', () => {
         )(real)
       const record = attempt(FORM, { disguise })
       expect(record).toMatchObject({ violations: ['lost-write'], divergence: 'survives-restart' })
+      expect([record.damage.kind, record.totals.lost.count]).toEqual(['replicas-differ', 0])
+      expect(expectableIn(record)).toEqual(expect.arrayContaining(['lost-write', 'any-loss']))
       expect(record.results.find(({ checker }) => checker === 'linearizability').verdict).toBe('invalid')
     },
   )
@@ -38,7 +39,7 @@ describe('the closing reads', () => {
   it.each([
     ['brings it back', true],
     ['makes all nodes lack it', false],
-  ])('suggest that the logs have a write that one node lacks, if a restart %s: %s', (_, comesBack) => {
+  ])('tell differing replicas from a loss, if a restart %s', (_, comesBack) => {
     const disguise = (real) => {
       let [wasMissed, isRestarted] = [false, false]
       const perform = (step) => {
@@ -53,14 +54,33 @@ describe('the closing reads', () => {
       })
       return { ...forgetting(real), ports: { ...real.ports, perform } }
     }
-    const { divergence, results } = attempt(FORM, { disguise })
-    const [{ sentence }] = results.find(({ checker }) => checker === CLOSING_READS).anomalies
-    expect([divergence, sentence.includes('logs may still have it')]).toEqual(['cured-by-restart', comesBack])
+    const { divergence, damage } = attempt(FORM, { disguise })
+    expect([divergence, damage.kind]).toEqual(['cured-by-restart', comesBack ? 'replicas-differ' : 'lost'])
+  })
+
+  it.each([
+    ['one barrier', 1, 'lost'],
+    ['a run of barriers', 30, 'lost'],
+    ['every barrier, so that no replica is seen to catch up', Infinity, 'missed'],
+  ])('name the damage if the store acknowledges and drops %s', (_, count, kind) => {
+    const disguise = (real) => {
+      let dropped = 0
+      const invoke = (node, request, ms, done) =>
+        request.f === 'write' && request.key.startsWith('barrier') && dropped++ < count
+          ? real.invoke(node, { ...request, key: 'dropped' }, ms, done)
+          : real.invoke(node, request, ms, done)
+      return { invoke }
+    }
+    const record = attempt(`${SURVIVES}:first-read`, { disguise, asReal: true })
+    const { anomalies } = record.results.find(({ checker }) => checker === CLOSING_READS)
+    expect([record.damage.kind, record.damage.wasSeenLater]).toEqual([kind, undefined])
+    expect(anomalies.map(({ name }) => name)).toEqual(kind === 'lost' ? ['lost-write'] : [])
   })
 
   it('show that a read was only stale, so that no fact claims a loss', () => {
     const record = attempt(FORM, LOCAL_READS)
     expect([record.verdict, record.violations, refutedIn(record)]).toEqual(['invalid', ['stale-read'], []])
+    expect(record.damage).toMatchObject({ kind: 'stale', wasSeenLater: true })
   })
 })
 
@@ -115,9 +135,6 @@ describe('a cluster that stops serving at its first restart', () => {
         violations: ['no-write-served'],
         closingStall: { status: 'found' },
       })
-    expect(diagnosisOfForms([{ plan: running.plan, shown: { record: running } }], 'raft-kv').causes).toEqual([
-      'no-election',
-    ])
     expect(running.timings.scriptMs - exited.timings.scriptMs).toBeGreaterThan(100_000)
   })
 

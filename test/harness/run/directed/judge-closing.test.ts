@@ -1,14 +1,19 @@
 import { expect, it } from 'vitest'
 import { judgeClosing, withoutStaleness } from '../../../../harness/run/directed/judge-closing.ts'
 
+const NODES = ['n1', 'n2', 'n3']
+
+const opsOf = (calls) =>
+  calls.flatMap(([f, node, value], process) =>
+    ['invoke', 'ok'].map((type, i) => ({ index: 2 * process + i, process, type, f, node, key: 'k', value })),
+  )
+
 /** The leader n1 acknowledges a write, the follower n2 misses it at index 2, and the only closing read, at index 4, shows it on n1. */
-const OPS = [
+const OPS = opsOf([
   ['write', 'n1', 7],
   ['read', 'n2', null],
   ['read', 'n1', 7],
-].flatMap(([f, node, value], process) =>
-  ['invoke', 'ok'].map((type, i) => ({ index: 2 * process + i, process, type, f, node, key: 'k', value })),
-)
+])
 
 const LOST = {
   name: 'survives',
@@ -24,6 +29,32 @@ it.each([
   ['shows a loss if they were complete, and its node answered none of them', undefined, false, 'refuted'],
   ['shows a loss with weak reads, since its node had been seen to catch up', 'n2 did not serve', true, 'refuted'],
 ])('a read that missed a write %s', (_, problem, hasWeakReads, status) => {
-  const closing = judgeClosing({ reads: [4], problem }, { ops: () => OPS }, hasWeakReads)
+  const closing = judgeClosing({ reads: [4], problem }, { ops: () => OPS }, NODES, hasWeakReads)
   expect(withoutStaleness(LOST, closing, hasWeakReads).status).toBe(status)
+})
+
+/** n1 acknowledges 7, and n2 misses it. Then each node in turn gives its answer, and those in `leaders` lead meanwhile. */
+function damageOf(answers, leaders = NODES) {
+  const closing = answers.map((value, i) => ['read', NODES[i], value])
+  const reads = closing.map((_, i) => 4 + 2 * i)
+  const readsAtLeaders = reads.filter((_, i) => leaders.includes(NODES[i]))
+  const ops = opsOf([['write', 'n1', 7], ['read', 'n2', null], ...closing])
+  return judgeClosing({ reads, readsAtLeaders }, { ops: () => ops }, NODES).damaged[0].damage
+}
+
+it.each([
+  [[null, null, null], NODES, 'lost'],
+  [[7, null, 7], NODES, 'replicas-differ'],
+  [[7, 7, 7], NODES, 'stale'],
+  [[null, null], NODES, 'missed'],
+  [[7, 7], NODES, 'missed'],
+  [[null, null, null], ['n1', 'n2'], 'missed'],
+])('with the closing answers %j, of which %j come from leaders, the damage is %s', (answers, leaders, kind) => {
+  expect(damageOf(answers, leaders).kind).toBe(kind)
+})
+
+it('the evidence of differing replicas has the answer of each', () => {
+  expect(damageOf([7, null, 7]).sentence).toBe(
+    "n1 acknowledged the write of 7 for key 'k', but a later read at n2 returned null. As the leader after a later commit, n1 and n3 returned 7, and n2 returned null",
+  )
 })

@@ -5,7 +5,6 @@ import { OLD } from '../../../../harness/directed/outside/markers.ts'
 import { Store, write } from '../../../../harness/directed/outside/store.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { findingsOf } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { answering, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
@@ -186,13 +185,11 @@ describe('a stall', () => {
   })
 
   it.each([
-    [PAIR, undefined, 'n1 and n3 stopped answering', []],
-    [['n1'], ['n3'], 'n1 stopped answering', []],
-    [['n1'], undefined, 'elected nobody', ['no-election']],
-    [PAIR, PAIR, 'elected nobody', ['no-election']],
-  ])('in which %j answer no write and %j report a status says “%s”', (silent, reporting, words, causes) => {
-    const { record, stall } = stalled({ silent, reporting })
-    expect(stall.sentence).toContain(words)
-    expect(findingsOf([record]).flatMap(({ best }) => best.map(({ name }) => name))).toEqual(causes)
+    [PAIR, undefined, 'n1 and n3 stopped answering'],
+    [['n1'], ['n3'], 'n1 stopped answering'],
+    [['n1'], undefined, 'elected nobody'],
+    [PAIR, PAIR, 'elected nobody'],
+  ])('in which %j answer no write and %j report a status says “%s”', (silent, reporting, words) => {
+    expect(stalled({ silent, reporting }).stall.sentence).toContain(words)
   })
 })

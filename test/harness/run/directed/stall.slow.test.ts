@@ -70,15 +70,17 @@ function stalled({
 
 describe('a connected majority that commits no write', () => {
   it.each([
-    [undefined, /for 12\d s.* n1 and n3 elected nobody/, ['no-election']],
-    [['n3'], /n1 never caught up/, ['follower-left-behind']],
-    [[], /cut off\. The last answers/, []],
-    [PAIR, /cut off\. The last answers/, []],
-  ])('has stalled, and new writes in the files of %j give %s', (files, sentence, causes) => {
+    [undefined, /for 12\d s.* n1 and n3 elected nobody/],
+    [['n3'], /n1 never caught up/],
+    [[], /cut off\. The last answers/],
+    [PAIR, /cut off\. The last answers/],
+  ])('has stalled, and new writes in the files of %j give %s', (files, sentence) => {
     const record = stalled({ files })
     expect(record).toMatchObject({ verdict: 'invalid', outcome: 'not reached', violations: [STALLED] })
     expect(record.stall.sentence).toMatch(sentence)
-    expect(diagnosisOfForms([{ plan: record.plan, shown: { record } }], 'raft-kv').causes).toEqual(causes)
+    const { causes, paragraphs } = diagnosisOfForms([{ plan: record.plan, shown: { record } }], 'raft-kv')
+    expect(causes).toEqual([])
+    expect(paragraphs[0]).toMatch(sentence)
   })
 
   it.each([
