@@ -47,7 +47,7 @@ export function diagnosisOfForms(forms: readonly FormAttempts[], system: string)
   if (failed[0] === undefined) return undefined
   const causes = [...new Set(failed.flatMap(provedCauses))]
   const paragraphs = [
-    ...observed(failed),
+    ...observed(failed, records.length === 1),
     ...(failed.every(isOnlyStale) ? ['If the store documents stale reads, add --weak-reads.'] : []),
     `This rests on ${counted(records.length, 'form')} on ${systemName(failed[0].plan)}.`,
     ...causes.flatMap((cause) => {
@@ -67,26 +67,31 @@ export function diagnosisParagraphs(forms: readonly FormAttempts[]): readonly st
 }
 
 /** Says each kind of failure once, with the evidence of the first form that showed it. Lost writes come first. */
-function observed(failed: readonly ScriptRecord[]): readonly string[] {
+function observed(failed: readonly ScriptRecord[], isAlone: boolean): readonly string[] {
   const isLost = ({ damage }: ScriptRecord) => Number(damage?.kind === 'lost')
   const all = failed
     .toSorted((a, b) => isLost(b) - isLost(a))
-    .flatMap((record) => failuresOf(record).map((each) => ({ ...each, form: formName(record.plan) })))
+    .flatMap((record) => failuresOf(record).map((each) => ({ ...each, record })))
   return [...Map.groupBy(all, ({ headline }) => headline)].map(([headline, same]) => {
-    const { form, sentence } = same[0] as (typeof same)[number]
-    return `${headline}, in ${counted(same.length, 'form')}. In ${form}, ${clipped(sentence, LONGEST_SENTENCE)}.`
+    const { record, sentence, check } = same[0] as (typeof same)[number]
+    const forms = check ? failed.filter((each) => brokenIn(each).some(({ name }) => name === check)) : same
+    const summary = `${headline}, in ${counted(forms.length, 'form')}.`
+    // The result of a single form has just listed its anomalies.
+    if (isAlone && brokenIn(record).some((each) => each.sentence === sentence)) return summary
+    return `${summary} In ${formName(record.plan)}, ${clipped(sentence, LONGEST_SENTENCE)}.`
   })
 }
 
-/** Returns the observations of an invalid attempt. A failed check that none of them covers follows under its own name. */
-export function failuresOf(record: ScriptRecord): readonly Observation[] {
+/** Returns the observations of an invalid attempt. The failed checks that these do not cover follow under their own names. */
+export function failuresOf(record: ScriptRecord): readonly (Observation & { readonly check?: string })[] {
   const observations = observationsOf(record)
-  const isOwn = ({ kind, status, symptom }: ScriptRecord['facts'][number]) =>
-    kind === 'held' && status === 'refuted' && symptom !== 'stale' && symptom !== 'old-value'
-  const own = record.facts.filter(isOwn).map(({ name }) => name)
-  const check = brokenIn(record).find(({ name }) => observations.length === 0 || own.includes(name))
-  if (check === undefined) return observations
-  return [...observations, { headline: `The check ${check.name} failed`, sentence: check.sentence }]
+  const broken = brokenIn(record)
+  const own = broken.filter((each) => 'status' in each && each.symptom !== 'stale' && each.symptom !== 'old-value')
+  const checks = observations.length + own.length === 0 ? broken.slice(0, 1) : own
+  return [
+    ...observations,
+    ...checks.map(({ name, sentence }) => ({ headline: `The check ${name} failed`, sentence, check: name })),
+  ]
 }
 
 /** Returns true if reads only lagged. `--weak-reads` would hide a write that was never seen again. */

@@ -34,7 +34,7 @@ it('a failed check without a headline is listed under its name, with its evidenc
   const disguise = answering((answer, { f }) =>
     f === 'read-list' && answer.value[1].length > 1 ? { ...answer, value: [1] } : answer,
   )
-  expect(diagnosis([`${SURVIVES}:after-snapshot`], { disguise }).paragraphs[0]).toMatch(
+  expect(diagnosis([`${SURVIVES}:after-snapshot`, FAILOVERS[0]], { disguise }).paragraphs[0]).toMatch(
     /^The check appends-apply-once failed, in 1 form\. In \S+after-snapshot, the list at n\d lacks/,
   )
 })

@@ -79,8 +79,7 @@ describe('a connected majority that commits no write', () => {
     expect(record).toMatchObject({ verdict: 'invalid', outcome: 'not reached', violations: [STALLED] })
     expect(record.stall.sentence).toMatch(sentence)
     const { causes, paragraphs } = diagnosisOfForms([{ plan: record.plan, shown: { record } }], 'raft-kv')
-    expect(causes).toEqual([])
-    expect(paragraphs[0]).toMatch(sentence)
+    expect([causes, paragraphs[0]]).toEqual([[], 'The cluster stalled, in 1 form.'])
   })
 
   it.each([
