@@ -8,7 +8,7 @@ import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { endOf } from './dropped-data.ts'
-import { familyIn } from './fault-sentence.ts'
+import { familyIn } from './fault-steps.ts'
 import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
 
 export type DiskPromise = {

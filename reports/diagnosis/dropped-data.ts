@@ -11,7 +11,8 @@ import { sharedLosses } from '../disk-sentences.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
-import { familyIn, faultSentence } from './fault-sentence.ts'
+import { faultSentence } from './fault-sentence.ts'
+import { familyIn } from './fault-steps.ts'
 
 /** The kernel writes data back by itself within about this time, so a later power loss cannot drop it. */
 const WRITEBACK_NS = 35e9

@@ -8,7 +8,7 @@ import type { FaultView } from '../fault-view.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { Contradiction } from './contradiction.ts'
 import type { EntryCopies } from './entry-copies.ts'
-import { familyIn } from './fault-sentence.ts'
+import { familyIn } from './fault-steps.ts'
 
 const MOST = 2
 /**

@@ -1,11 +1,10 @@
 import { promisedName } from '../../harness/core/faults/conduct.ts'
-import type { DeclaredFamily } from '../../harness/core/results/declared.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { knownFamily } from '../../nemesis/index.ts'
 import { linkSentence } from '../fault-links.ts'
 import { type FaultView, quotedLine } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
+import { familyIn } from './fault-steps.ts'
 import { partitionOf, partitionText } from './partition.ts'
 
 type Run = Pick<RunRecord, 'scenario' | 'declared' | 'ownFamilies' | 'isLeaderInferred'>
@@ -43,9 +42,4 @@ function plainSentence({ summary, startNs = 0, endNs = 0 }: FaultView, run: Run)
   if (family?.isInstant === true && (beganNs ?? flapNs) === undefined)
     return `${text} at ${seconds(summary.phases.applied ?? startNs)}.`
   return `${text}${flapNs === undefined ? '' : ', on and off,'} from ${seconds(startNs)} to ${seconds(endNs)}.`
-}
-
-/** Looks up a kind of fault by name: first among the user-defined kinds stored with the run, then among those that ordeal knows. */
-export function familyIn({ declared }: Run, type: string): DeclaredFamily | undefined {
-  return declared?.families?.find((family) => family.type === type) ?? knownFamily(type)
 }

@@ -1,11 +1,9 @@
 /** Works out who could not reach whom during a partition, and says so in words. */
 
-import { promisedName } from '../../harness/core/faults/conduct.ts'
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
-import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
-import { BUILT_IN_FAMILIES, cut } from '../../nemesis/index.ts'
 import { listed } from '../format.ts'
 import { clipped } from '../visible.ts'
+import { type FaultOwner, type StoredFault, stepsOf } from './fault-steps.ts'
 
 export type Split = {
   readonly nodes: readonly string[]
@@ -16,34 +14,13 @@ export type Split = {
 /** A link that is cut. Unless it is cut both ways, only the packets from `from` to `to` are dropped. */
 type CutLink = { readonly from: string; readonly to: string; readonly isBothWays: boolean }
 
-/** The built-in families whose cut links can be rebuilt from stored parameters. A report never runs a user's family. */
-const CUTTING = [...BUILT_IN_FAMILIES.filter(({ group }) => group === 'partition'), cut]
-
 /** Returns undefined if the fault is no partition, or if its record does not have enough to rebuild it. */
-export function partitionOf(
-  {
-    type,
-    nodes: touched,
-    chosen: hit = touched,
-    parameters,
-  }: Pick<FaultSummary, 'type' | 'nodes' | 'chosen' | 'parameters'>,
-  {
-    scenario,
-    ownFamilies,
-  }: Pick<RunRecord, 'ownFamilies'> & { readonly scenario: Parameters<typeof nodesOfScenario>[0] },
-): Split | undefined {
-  const nodes = nodesOfScenario(scenario)
-  const family = CUTTING.find((each) => each.type === promisedName(type, ownFamilies))
-  if (family === undefined || parameters === undefined || !hit.every((node) => nodes.includes(node))) return undefined
-  try {
-    const [step] = family.apply({ id: 0, fault: { type, target: 'all', parameters }, hit, nodes })
-    if (step === undefined || !('grudge' in step)) return undefined
-    const partition = { nodes, drops: (from: string, to: string) => step.grudge[to]?.includes(from) === true }
-    return cutLinks(partition).length === 0 ? undefined : partition
-  } catch {
-    // Rebuilding the partition throws if its stored parameters were edited into invalid ones, but the report must still be written.
-    return undefined
-  }
+export function partitionOf(fault: StoredFault, run: FaultOwner): Split | undefined {
+  const [step] = fault.parameters === undefined ? [] : stepsOf(fault, run)
+  if (step?.do !== 'drop' || !('grudge' in step)) return undefined
+  const drops = (from: string, to: string): boolean => step.grudge[to]?.includes(from) === true
+  const partition = { nodes: nodesOfScenario(run.scenario), drops }
+  return cutLinks(partition).length === 0 ? undefined : partition
 }
 
 function cutLinks({ nodes, drops }: Split): readonly CutLink[] {
