@@ -7,7 +7,7 @@ import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
 import { ASSERTION_FAILED, ASSERTIONS, areOnlyAssertions } from '../../harness/core/results/assertion.ts'
 import { SERVERS } from '../../harness/core/results/exits.ts'
-import { type AttemptSpec, STALLED } from '../../harness/core/results/script-record.ts'
+import { type AttemptSpec, CLOSING_READS, STALLED } from '../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
 import { findingLines, leadFinding } from '../doubt-sentences.ts'
@@ -196,7 +196,8 @@ function attemptLines(
       `  ${symbol} ${source}, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
       // Show only a monitor's first anomaly, because it reports the same defect again at each later log entry.
       ...(isMonitor ? anomalies.slice(0, 1) : anomalies).map(
-        ({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`,
+        ({ name, headline, sentence }) =>
+          `      ${name}${checker === CLOSING_READS && headline ? ` (${headline.toLowerCase()})` : ''}: ${visibleLine(sentence)}`,
       ),
     ]
   })

@@ -39,7 +39,7 @@ import type { AttemptFacts } from './attempt-files.ts'
 import { attemptTotals } from './attempt-totals.ts'
 import { unservedIn } from './closing-reads.ts'
 import { withDefaultFacts } from './default-facts.ts'
-import { judgeClosing, judgeStall, recheckStall, violationsOf, withoutStaleness } from './judge-closing.ts'
+import { judgeClosing, judgeStall, recheckStall, unnamedLoss, violationsOf, withoutStaleness } from './judge-closing.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 import { type SequenceParts, sequenceOf, sequenceOfScenes } from './sequence.ts'
@@ -95,6 +95,7 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const violations = isFromOutside(judged) && verdict === 'invalid' ? violationsOf({ facts, results }) : undefined
   const damage =
     violations && (details.closing?.damage ?? damageOfAttempt(closing?.damaged ?? [], { facts, results, violations }))
+  results.push(...unnamedLoss(details.closing?.damage, { facts, results }))
   const found = { ...(violations && { violations }), ...(damage && { damage }) }
   const totals = attemptTotals({ verdict, results, ...found }, evidence, checks.facts.schema, details.closing)
   return {

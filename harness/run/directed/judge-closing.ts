@@ -6,7 +6,9 @@ import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
 import { beyondRaft } from '../../core/faults/mishaps.ts'
 import type { History } from '../../core/history/history.ts'
 import { isClientOp, isFaultOp } from '../../core/history/op.ts'
+import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
+import { brokenIn } from '../../core/results/expectation.ts'
 import {
   type AttemptSpec,
   CLOSING_READS,
@@ -87,6 +89,16 @@ export function judgeClosing(
     staleReads,
     undecidedReads,
   }
+}
+
+/** A simulated history may leave out the closing reads. If nothing else names the loss that they proved, a known stale read would excuse it. */
+export function unnamedLoss(
+  damage: Damage | undefined,
+  judged: Pick<ScriptRecord, 'facts' | 'results'>,
+): readonly CheckResult[] {
+  if (damage?.kind !== 'lost' || brokenIn(judged).some(({ group }) => group === ANY_LOSS)) return []
+  const anomalies = [{ name: 'lost-write', sentence: damage.sentence, ops: [] }]
+  return [{ checker: CLOSING_READS, verdict: 'invalid', anomalies, stats: {} }]
 }
 
 /** A stall that the user accepts, or that was not waited out, gets no result but a warning. */

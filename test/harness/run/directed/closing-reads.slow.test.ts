@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { expectableIn, kindsOf } from '../../../../harness/core/results/expectation.ts'
 import { CLOSING_READS } from '../../../../harness/core/results/script-record.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
+import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { answering, attempt, finished, refutedIn, SURVIVES } from '../../directed/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
@@ -75,6 +76,15 @@ describe('the closing reads', () => {
     const { anomalies } = record.results.find(({ checker }) => checker === CLOSING_READS)
     expect([record.damage.kind, record.damage.wasSeenLater]).toEqual([kind, undefined])
     expect(anomalies.map(({ name }) => name)).toEqual(kind === 'lost' ? ['lost-write'] : [])
+  })
+
+  it('name a loss that a shortened history would leave unnamed, since its situation is not proved', () => {
+    const lost = finished(FORM, { set: ['bug=new-leader-drops-uncommitted'] })
+    const doubt = { name: 'doubt', kind: 'reached', status: 'unknown', sentence: '', proofs: [] }
+    const facts = (...given) => [doubt, ...lost.scenario.facts(...given)]
+    const scenario = { ...lost.scenario, facts }
+    const { results } = recordOf({ ...lost, scenario, spec: { ...lost.spec, weakReads: true } })
+    expect(kindsOf({ results })).toContain('lost-write')
   })
 
   it('show that a read was only stale, so that no fact claims a loss', () => {
