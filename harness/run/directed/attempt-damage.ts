@@ -7,7 +7,7 @@ import { missedBy, type RegisterCall } from './register-calls.ts'
 
 const WORST_FIRST: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
 
-/** `isOnReplica` is set if a member showed the write in its last answer as the leader. */
+/** `isOnReplica` is set if the closing reads speak against a loss. */
 export type DamagedKey = { readonly key: string; readonly damage: Damage; readonly isOnReplica: boolean }
 
 /** A write that was missed and never seen again may be lost. One that came back says less than a read that is proved stale. */
@@ -39,9 +39,10 @@ export function damageOfKey(
   })
   const kindOf = (answers: readonly RegisterCall[]) =>
     damageOnReplicas({ replicas, having: nodesOf(answers.filter(has)), lacking: nodesOf(answers.filter(lacks)) })
-  // A write that a restart brings back was not lost.
-  const isBack = kindOf(before) === 'lost' && later.some((read) => readsAfterRestart.includes(read.index) && has(read))
-  const kind = isLasting(kindOf(after)) ? kindOf(after) : isBack ? 'missed' : kindOf(before)
+  // A write is not proved lost if a restart brings it back, or a value that may have replaced it.
+  const isBack = later.some((read) => readsAfterRestart.includes(read.index) && !lacks(read))
+  const earlier = isBack && kindOf(before) === 'lost' ? 'missed' : kindOf(before)
+  const kind = isLasting(kindOf(after)) ? kindOf(after) : earlier
   const promise = `${due.node} ${due.f === 'write' ? 'acknowledged the write of' : 'answered a read with'} ${due.value}`
   const unread = replicas.filter((replica) => !nodesOf(before).includes(replica))
   const sentences = [
@@ -57,7 +58,7 @@ export function damageOfKey(
     ...(due.f === 'read' && { wasOnlyRead: true }),
     ...(shown && !isClosing && { wasSeenLater: true }),
   }
-  return { key: miss.key, damage, isOnReplica: (after.length > 0 ? after : before).some(has) }
+  return { key: miss.key, damage, isOnReplica: kind !== 'lost' && (isBack || before.some(has)) }
 }
 
 function isLasting(kind: WriteDamage): boolean {

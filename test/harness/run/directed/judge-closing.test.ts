@@ -58,3 +58,11 @@ it('the evidence of differing replicas has the answer of each', () => {
     "n1 acknowledged the write of 7 for key 'k', but a later read at n2 returned null. As the leader after a later commit, n1 and n3 returned 7, and n2 returned null",
   )
 })
+
+it('a write that every replica lacks is not called lost if a restart brings back a newer one', () => {
+  const round = (...values) => values.map((value, i) => ['read', NODES[i], value])
+  const calls = [['write', 'n1', 7], ['write', 'n1', 8], ...round(null, null, null), ...round(8, null, null)]
+  const ops = opsOf(calls).map((op) => (op.index === 3 ? { ...op, type: 'info' } : op))
+  const closing = { reads: [4, 6, 8], readsAfterRestart: [10, 12, 14] }
+  expect(judgeClosing(closing, { ops: () => ops }, NODES).damaged[0].damage.kind).toBe('missed')
+})
