@@ -5,12 +5,13 @@ import { type Doubt, type DoubtCode, doubting, doubtsOf, isFinding, remedyOf } f
 import type { LogQuote } from '../harness/core/results/log-quote.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { withSubject } from './check-subjects.ts'
+import { whyOfDoubt } from './diagnosis/why.ts'
 import type { Row } from './labelled-rows.ts'
 import { quoteOfAnomaly, quoteRows } from './quote-sentences.ts'
 import { logExcerpt } from './server-log.ts'
 
 type Judged = Pick<RunRecord, 'verdict' | 'reasons' | 'results' | 'quotes'>
-type Quoting = Pick<Judged, 'results' | 'quotes'>
+type Quoting = RunRecord | Pick<Judged, 'results' | 'quotes'>
 
 /** These follow from a system that has stopped working, or from a run that had to end early. Their remedies would then mislead. */
 const CONSEQUENCES: readonly DoubtCode[] = ['no-success', 'too-few-operations', 'no-final-read', 'fault-missing']
@@ -37,6 +38,8 @@ type FindingGroup = {
   readonly logs: readonly NonNullable<Doubt['log']>[]
   /** The lines that were chosen for this finding. They replace `logs`. */
   readonly quote: LogQuote | undefined
+  /** The faults and settings that may have mattered. Only the finding in the headline of a run has them. */
+  readonly why: string
   readonly remedy: string
 }
 
@@ -53,6 +56,7 @@ export function findingGroups(record: Quoting, headline?: Doubt): readonly Findi
       errors: [...new Set(same.flatMap(({ lastError }) => lastError ?? []))],
       logs: same.flatMap(({ log }) => (log?.lines.length && quote === undefined ? log : [])),
       quote,
+      why: headline?.code === code && 'faults' in record ? whyOfDoubt(record, headline) : '',
       remedy: [...new Set(same.map(remedyOf))].join(' '),
     }
   })
@@ -60,13 +64,14 @@ export function findingGroups(record: Quoting, headline?: Doubt): readonly Findi
 
 /** Quotes the log lines of an anomaly, and then describes the findings, with at most `logLines` of each server that exited. */
 export function findingRows(record: Quoting, logLines: number, headline?: Doubt): readonly Row[] {
-  const findings = findingGroups(record, headline).flatMap(({ code, rest, errors, logs, quote, remedy }) => [
+  const findings = findingGroups(record, headline).flatMap(({ code, rest, errors, logs, quote, why, remedy }) => [
     { label: 'finding', text: code + rest },
     ...errors.map((text) => ({ label: 'last error', text })),
     ...logs.flatMap(({ node = 'its', lines }) =>
       logExcerpt(lines, logLines).map((text, i) => ({ label: i === 0 ? `${node} log` : '', text })),
     ),
     ...quoteRows(quote),
+    ...(why === '' ? [] : [{ label: 'why', text: why }]),
     { label: 'next', text: remedy },
   ])
   return [...quoteRows(quoteOfAnomaly(record)), ...findings]
@@ -118,7 +123,8 @@ export function whyUnknown(record: Judged): string {
     ...(quote?.lines ?? []).slice(0, 1).map(({ node, text }) => `${node} logged: ${text}`),
   ])
   const remedies = new Set([...findingsIn(record).map(remedyOf), ...remediesFor(record)])
-  return [[...findings, ...otherReasons(record)].join('; '), [...remedies].join(' ')].filter(Boolean).join('. ')
+  const why = findingGroups(record, leadFinding(record)).flatMap((group) => group.why || [])
+  return [[...findings, ...otherReasons(record)].join('; '), [...why, ...remedies].join(' ')].filter(Boolean).join('. ')
 }
 
 export function notCheckedRows({ notChecked = [] }: Pick<RunRecord, 'notChecked'>): readonly Row[] {

@@ -1,5 +1,5 @@
 /** Describes what ordeal's emulator of AWS EventBridge did, for the terminal and the HTML report. */
-import type { Happening, Happenings } from '../harness/core/eventbridge.ts'
+import type { EventFate, Happening, Happenings } from '../harness/core/eventbridge.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, listed } from './format.ts'
 import type { Row } from './labelled-rows.ts'
@@ -16,6 +16,31 @@ const WORDS: { readonly [what in Happening]: string } = {
   dropped: 'dropped',
   'no-bus': 'sent to a bus that did not exist',
   replayed: 'replayed',
+}
+
+const FATES: { readonly [fate in EventFate]: { readonly why: string; readonly next: string } } = {
+  'failed-entry': {
+    why: 'An entry of the first lost input failed in an answer with status 200.',
+    next: 'Check FailedEntryCount, and send failed entries again.',
+  },
+  'no-bus': {
+    why: 'An event of the first lost input went to a bus that did not exist. EventBridge answers with status 200, and drops it.',
+    next: 'Create the bus and its rules before you publish.',
+  },
+  dropped: {
+    why: 'EventBridge gave up a delivery for the first lost input, and dropped the event.',
+    next: 'Give the target a dead-letter queue, and read it.',
+  },
+  'dead-lettered': {
+    why: 'EventBridge gave up a delivery for the first lost input, and put the event into the dead-letter queue.',
+    next: 'Handle the events in that queue.',
+  },
+}
+
+/** Says what the emulator's own log shows about the first lost input, and what to do about it. */
+export function lostEventCause({ eventBridge }: RunRecord, anomaly: string): (typeof FATES)[EventFate] | undefined {
+  const fate = eventBridge?.fateOfFirstLost
+  return fate === undefined || anomaly !== 'lost-input' ? undefined : FATES[fate]
 }
 
 /** Returns the report's rows on what the EventBridge emulator did, or none if the run did not use it. */

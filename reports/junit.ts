@@ -20,8 +20,8 @@ import { chosenSettings } from './declared.ts'
 import { findingLines, findingsIn, otherReasons, remediesFor } from './doubt-sentences.ts'
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
-import { hasFaults, isWorthShrinking } from './plan-steps.ts'
-import { expectationText, shrinkCommand, unmetText } from './run-sentences.ts'
+import { hasFaults } from './plan-steps.ts'
+import { expectationText, unmetText } from './run-sentences.ts'
 import { LOG_LINES } from './server-log.ts'
 import { conditionRows } from './service-conditions.ts'
 import { serviceCause } from './service-steps.ts'
@@ -41,9 +41,12 @@ export type JunitCase = {
 const MOST_ANOMALIES = 20
 const MESSAGE_LENGTH = 500
 
+/** `command` is the next step of an invalid run. */
+type PlanFile = { readonly folder: string | undefined; readonly command?: string | undefined }
+
 /** `planFile` is given if the run's folder has a plan.yaml. Failures then point to it. */
-export function junitReport(record: RunRecord, planFile?: { readonly folder: string | undefined }): string {
-  const next = planFile === undefined || !hasFaults(record) ? [] : nextSteps(record, planFile.folder)
+export function junitReport(record: RunRecord, planFile?: PlanFile): string {
+  const next = planFile === undefined || !hasFaults(record) ? [] : nextSteps(planFile)
   const totals = totalsText(totalsOf(record), damagesOf(record)) || 'none apply'
   const cases = casesOf(record).map((each) =>
     each.result === 'failure' || each.result === 'error'
@@ -74,9 +77,9 @@ export function junitReport(record: RunRecord, planFile?: { readonly folder: str
   return `${lines.join('\n')}\n`
 }
 
-function nextSteps(record: RunRecord, folder: string | undefined): readonly string[] {
+function nextSteps({ folder, command }: PlanFile): readonly string[] {
   const path = folder === undefined ? "plan.yaml in the run's folder" : `${folder || '.'}/plan.yaml`
-  return [`The faults as a plan: ${path}`, ...(isWorthShrinking(record) ? [`Shrink: ${shrinkCommand(folder)}`] : [])]
+  return [`The faults as a plan: ${path}`, ...(command === undefined ? [] : [`Next: ${command}`])]
 }
 
 export function countAttributes(cases: readonly JunitCase[]): string {

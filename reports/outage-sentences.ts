@@ -14,7 +14,8 @@ import {
 import { HELD_NS, outageKindAsked } from '../harness/core/outages/requests.ts'
 import { kindsOf } from '../harness/core/results/expectation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
-import { actingBetween, type FaultView, faultViews, fromItsBeginning } from './fault-view.ts'
+import { suspectFaults } from './diagnosis/suspect-faults.ts'
+import { actingBetween, type FaultView } from './fault-view.ts'
 import { counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 import { isInvocation } from './operation-view.ts'
@@ -29,12 +30,9 @@ export function sharedOutages({ service }: RunRecord): readonly Outage[] {
   )
 }
 
-/** Returns the faults that acted during the outage or just before it. The one that began closest to its start comes first. */
-export function faultsOfOutage(record: RunRecord, { fromNs, toNs }: Outage): readonly FaultView[] {
-  const distance = ({ startNs = 0 }: FaultView) => Math.abs(startNs - fromNs)
-  return actingBetween(faultViews(record).map(fromItsBeginning), fromNs - HELD_NS, toNs).toSorted(
-    (a, b) => distance(a) - distance(b),
-  )
+/** Returns the faults that acted during the outage or just before it. */
+function faultsOfOutage(record: RunRecord, outage: Outage): readonly FaultView[] {
+  return actingBetween(suspectFaults(record, outage), outage.fromNs - HELD_NS, outage.toNs)
 }
 
 /** Returns a text such as 'kill leader (n1) and pause one (n2)', which is empty without faults. */

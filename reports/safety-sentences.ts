@@ -8,7 +8,11 @@ import type { Row } from './labelled-rows.ts'
 export function safetyRows({ declared, verdict }: Pick<RunRecord, 'declared' | 'verdict'>): readonly Row[] {
   // A default can also leave a run undecided, as when a publisher asks for no confirms.
   const suspects = verdict === 'unknown' ? declared?.promises?.filter(({ explains }) => !explains?.onAllNodes) : []
-  const settings = safetyText(declared?.inForce?.safety)
+  // An assumed value limits what a pass proves. Beside a violation, it would only hide the values that the user gave.
+  const shown = declared?.inForce?.safety?.filter(
+    ({ origin }) => verdict !== 'invalid' || !origin.startsWith('assumed'),
+  )
+  const settings = safetyText(shown)
   const legend = settings.includes('(assumed') ? '. Ordeal chose the assumed values, because you gave none.' : ''
   return [
     { label: 'settings', text: settings + legend },

@@ -8,6 +8,7 @@ import { join, relative, sep } from 'node:path'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import { diagnosisOf } from './diagnosis/diagnosis.ts'
 import type { Compared, FormAttempts } from './form-attempts.ts'
 import type { LeftOutForm } from './guarantee-cases.ts'
 import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
@@ -44,8 +45,10 @@ export type FailedReport = { readonly file: string; readonly message: string }
 /** The renderer of each report file. record.json comes first, because the other reports can be regenerated from it. */
 export const REPORT_FILES: Readonly<Record<string, Renderer>> = {
   'record.json': jsonReport,
-  'junit.xml': (record, _history, _logs, folder, hasPlanFile) =>
-    junitReport(record, hasPlanFile ? { folder } : undefined),
+  'junit.xml': (record, history, _logs, folder, hasPlanFile) => {
+    const command = diagnosisOf(record, history)?.nextCommand?.(folder ?? 'FOLDER')
+    return junitReport(record, hasPlanFile ? { folder, command } : undefined)
+  },
   'report.html': htmlReport,
 }
 

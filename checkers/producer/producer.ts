@@ -160,8 +160,8 @@ function causeOfLoss(own: Damage, { lost, acknowledged }: Damage): string {
     ? 'A lost message had got an offset, so check that the producer waits for all replicas.'
     : 'Check that the producer waits for the broker’s acks or confirms.'
   if (!hasControlWithinLoss(own, acknowledged)) return `The producer or the broker may be at fault. ${advice}`
-  const evidence = `the broker kept all ${acknowledged.length} messages that it confirmed to ordeal’s own client`
-  return `This points to the producer: ${evidence}, even during the loss. ${advice}`
+  const evidence = `all ${acknowledged.length} messages that it confirmed to ordeal’s own client`
+  return `The broker kept ${evidence}, even during the loss. ${advice}`
 }
 
 /**
@@ -191,7 +191,7 @@ function duplicateOf(key: string, own: Damage, control: Damage): Finding | undef
     sentence: `the final read of ${key} has ${duplicated.length} of the messages of ${senderOf(first)} more than once. The first is ${first.message}`,
     cause: first.isControl
       ? 'The broker is at fault: ordeal’s own client never sends a message twice.'
-      : 'This points to a retry without idempotence in the producer: no message of ordeal’s own client is stored twice.',
+      : 'No message of ordeal’s own client is stored twice. Check whether the producer retries without idempotence.',
     invocations: [first.invocation],
   }
 }
@@ -202,7 +202,7 @@ function reorderingOf(key: string, [first]: readonly Reordering[]): Finding | un
   return {
     name: 'nonmonotonic-send',
     sentence: `the producer got ${earlier.message} before ${later.message} and acknowledged both, but ${key} has them in the opposite order`,
-    cause: 'The usual cause is a producer that retries one request while a later one is in flight.',
+    cause: 'Check whether the producer retries one request while a later one is in flight.',
     invocations: [earlier.invocation, later.invocation],
   }
 }

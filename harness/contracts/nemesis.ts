@@ -34,11 +34,11 @@ export type FaultStep =
   | { readonly do: 'measure'; readonly check: PortCheck }
 
 /**
- * An effect that the faults of a family have on a node. Reports use it to choose the fault that most likely caused a violation.
- * - `stops-node`: the server's process ends, so the fault can explain what a restarted node has lost.
+ * An effect that the faults of a family have on a node. Reports use it to order the faults that may have mattered.
+ * - `stops-node`: the server's process ends.
  * - `pauses-node`: the server's process is frozen. Such a family is left out for servers outside containers.
- * - `slows`: the fault mostly causes delays, so a report blames it only if no other fault fits.
- * - `skews-clock`: a clock is wrong. That explains a stale read from a leader with a lease, and little else.
+ * - `slows`: the fault mostly causes delays, so a report lists it after the others.
+ * - `skews-clock`: a clock is wrong. A report lists such a fault after the others too.
  */
 export type FaultEffect = (typeof FAULT_EFFECTS)[number]
 export const FAULT_EFFECTS = ['stops-node', 'pauses-node', 'slows', 'skews-clock'] as const

@@ -230,7 +230,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   const { headline, what, lead, names, next } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
   const isExplained = record.inside === undefined || lead.anomaly === ofRun?.lead.anomaly
-  const { why, guess: _, ...unexplained } = diagnosis
+  const { why, ...unexplained } = diagnosis
   const conditions = conditionRows(record).map(({ text }) => text)
   const logged = (record.quotes ?? []).filter(({ about }) => about === lead.anomaly.name).flatMap(quoteLines)
   const witness = [

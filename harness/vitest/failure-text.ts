@@ -30,7 +30,7 @@ export function scenarioText(record: RunRecord, history: History, folder: string
     ...(finding === undefined ? [] : [visibleLine(facts)]),
     ...(found === '' ? [] : [visibleLine(`Found instead: ${found}`)]),
     ...(totals === '' ? [] : [`Totals: ${totals}`]),
-    ...whatBroke(record, history),
+    ...whatBroke(record, history, folder),
     ...crashLines(record).map(visibleLine),
     ...(record.warnings ?? []).map((text) => visibleLine(`warning: ${text}`)),
     ...(record.notChecked ?? []).map((text) => visibleLine(`not checked: ${text}`)),
@@ -60,7 +60,7 @@ function headline({ verdict }: RunRecord): string {
 /**
  * Describes the leading anomaly as the report does. Without an anomaly, it lists the reasons why the verdict is unknown.
  */
-function whatBroke(record: RunRecord, history: History): readonly string[] {
+function whatBroke(record: RunRecord, history: History, folder?: string): readonly string[] {
   const diagnosis = diagnosisOf(record, history)
   const findings = findingLines(record, LOG_LINES.full, leadFinding(record)).map(visibleLine)
   if (diagnosis === undefined) {
@@ -72,7 +72,9 @@ function whatBroke(record: RunRecord, history: History): readonly string[] {
   const { checkers, anomaly } = diagnosis.lead
   return [
     visibleLine(`Broken: ${checkers.join(' and ')}, by ${withArticle(anomaly.name)}`),
-    ...diagnosisRows(diagnosis).map(({ label, text }) => visibleLine(`${capitalized(label)}: ${text}`)),
+    ...diagnosisRows(diagnosis, folder).map(({ label, text, isCommand }) =>
+      visibleLine(isCommand ? `  npx ${text}` : `${capitalized(label)}: ${text}`),
+    ),
     ...conditionRows(record).map(({ text }) => visibleLine(text)),
     ...witnessLines(record, history, anomaly).map(visibleLine),
     ...findings,

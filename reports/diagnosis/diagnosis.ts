@@ -12,56 +12,47 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { Anomaly, IsolationWitness } from '../../harness/core/verdict.ts'
 import { crashPointCause } from '../crash-points.ts'
+import { lostEventCause } from '../eventbridge.ts'
 import { type FaultView, faultViews, fromItsBeginning } from '../fault-view.ts'
 import { asSentence } from '../format.ts'
 import { isolationHeadline, levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
-import { type OperationView, operationsOf, operationView } from '../operation-view.ts'
+import { type OperationView, operationsOf } from '../operation-view.ts'
 import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
 import { serviceCause, serviceHeadline } from '../service-steps.ts'
 import { countingHeadline } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
+import { givenSettingsSentences, suspectsText } from './circumstances.ts'
 import { type Contradiction, contradictionOf } from './contradiction.ts'
 import { unpromised } from './disk-promises.ts'
-import { downSentences, endOf, faultSentences, hasDropped, withDataLoss } from './dropped-data.ts'
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
-import { patternGuess } from './event-patterns.ts'
-import { consumerSentences, crashSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
-import { explainingFaults, faultsOfCause } from './explaining-faults.ts'
-import { heldLineCause } from './held-lines.ts'
-import { generalStep, safeSettingsStep } from './next-step.ts'
+import { consumerSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
+import { periodOfAnomaly } from './finding-period.ts'
+import { type NextStep, nextStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
-import { ownCodeCause } from './own-code-cause.ts'
-import { defectSentences } from './setting-sentences.ts'
+import { type CodeAdvice, ownCodeCause } from './own-code-cause.ts'
 import { watchCause } from './watch-cause.ts'
 import { whatBroke } from './what-broke.ts'
+import { whyOfAnomaly } from './why.ts'
 
-export type Diagnosis = {
+export type Diagnosis = NextStep & {
   readonly headline: string
   /** The name of the anomaly in the report's title and, if it differs, the name of the anomaly that the report explains (`lead`). */
   readonly names: readonly string[]
   readonly what: string
   /** If true, the headline counts the cases, and `what` describes one of them. */
   readonly isExample?: boolean
-  /** What the reader should do next. */
-  readonly next?: string | undefined
   /** What the evidence shows of the cause, or else what came before the violation. It is absent if nothing is known. */
   readonly why?: string
-  /** The usual cause and fix for this kind of violation. It is only a guess: nothing in the run proves that it applies. */
-  readonly guess?: string
   /** The anomaly that the sentences describe and that the report draws. */
   readonly lead: DistinctAnomaly
   readonly contradiction?: Contradiction
   readonly copies?: EntryCopies
-  /**
-   * The faults that probably caused the violation. They are always drawn beside the witness, however much earlier they
-   * acted.
-   */
+  /** The faults that `why` describes. They are always drawn beside the witness, however much earlier they acted. */
   readonly faults: readonly FaultView[]
 }
 
-const NO_CAUSE = 'No cause is known, only what came before.'
 const MOST_OPERATIONS = 40
 
 /** Returns the diagnosis of an invalid run, or undefined if the run has no anomaly. */
@@ -76,50 +67,60 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const contradiction = contradictionOf(history, lead.anomaly)
   const write = contradiction && `${lead.anomaly.key}=${String(contradiction.newerValue.value)}`
   const copies = record.inside === undefined || write === undefined ? undefined : entryCopies(record.inside, write)
-  const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
-  const views = faultViews(record).map(fromItsBeginning)
-  const cause =
-    outageCause(record, history, lead.anomaly) ??
-    watchCause(record, history, lead.anomaly) ??
-    electionCause(record, history, lead.anomaly, views)
-  const guessed = () => explainingFaults(record, views, operations, contradiction, copies)
-  const pair =
-    contradiction && [contradiction.newer, contradiction.later].map(({ index }) => operationView(history, index))
-  const blamed = crashPointCause(record, views) ?? heldLineCause(record, views, pair ?? operations)
-  const faults =
-    blamed?.faults ??
-    (cause && faultsOfCause(record, views, cause)) ??
-    withDataLoss(record, views, guessed(), lead.anomaly.name, pair ?? operations)
-  // A checker's own cause without any operation, such as a crash, has nothing to do with the settings.
-  const isApart = lead.anomaly.cause !== undefined && operations.length === 0
-  // A weak isolation level does not explain a lost commit.
-  const needsFault = operations[0]?.f === TRANSACTION
-  const { sentences: promises, rows } = unpromised(record, faults, lead.anomaly.name, operations, needsFault)
-  const ofCode = ownCodeCause(record, history, lead.anomaly)
-  const evidence = [
-    ...(ofCode ? [ofCode.why] : (cause?.sentences ?? [])),
-    ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
-    ...insideSentences(record, write, copies, lead.anomaly, rows),
-    ...consumerSentences(record, history, lead.anomaly, rows),
-  ]
-  const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence, promises })
-  const ofService = serviceCause(record, lead.anomaly.name)
-  const guess = ofService ? undefined : patternGuess(record)
+  const ofCode: CodeAdvice | undefined =
+    ownCodeCause(record, history, lead.anomaly) ?? lostEventCause(record, lead.anomaly.name)
   const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly.name)
   return {
     headline: counted ?? (lead === worst ? ofCode?.headline : undefined) ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,
     names: [...new Set([worst.anomaly.name, lead.anomaly.name])],
     what: whatBroke(record, lead.anomaly, contradiction),
-    ...(why && { why }),
-    next: safeSettingsStep(isApart ? [] : rows) ?? ofCode?.next ?? generalStep(record, lead.anomaly),
-    ...ofService,
-    ...(guess === undefined ? {} : { guess }),
+    ...explanationOf(record, history, lead.anomaly, { contradiction, write, copies, ofCode }),
+    ...serviceCause(record, lead.anomaly.name),
     lead,
     ...(contradiction === undefined ? {} : { contradiction }),
     ...(copies === undefined ? {} : { copies }),
-    faults,
   }
+}
+
+/** `write` is the write that a later result contradicts, such as 'k1=28'. */
+type Found = {
+  readonly contradiction: Contradiction | undefined
+  readonly write: string | undefined
+  readonly copies: EntryCopies | undefined
+  readonly ofCode: CodeAdvice | undefined
+}
+
+type Explanation = NextStep & Pick<Diagnosis, 'why' | 'faults'>
+
+function explanationOf(record: RunRecord, history: History, lead: Anomaly, found: Found): Explanation {
+  const { contradiction, write, copies, ofCode } = found
+  const pair = contradiction && [contradiction.newer.index, contradiction.later.index]
+  const { operations } = operationsOf(history, pair ?? lead.ops, MOST_OPERATIONS)
+  const views = faultViews(record).map(fromItsBeginning)
+  const cause =
+    outageCause(record, history, lead) ??
+    watchCause(record, history, lead) ??
+    electionCause(record, history, lead, views)
+  const period = periodOfAnomaly(record, lead, operations, cause?.sinceNs)
+  const atPoints = crashPointCause(record, views)
+  const { faults, sentences } = atPoints ?? suspectsText(record, period, cause?.faults)
+  // A checker's own cause without any operation, such as a client's crash, has nothing to do with the promises.
+  const isApart = lead.cause !== undefined && operations.length === 0
+  // A weak isolation level does not explain a lost commit.
+  const needsFault = operations[0]?.f === TRANSACTION
+  const { sentences: promises, rows } = isApart
+    ? { sentences: [], rows: [] }
+    : unpromised(record, period, lead.name, needsFault)
+  const evidence = [
+    ...(atPoints?.sentences ?? []),
+    ...(ofCode?.why === undefined ? (cause?.sentences ?? []) : [ofCode.why]),
+    ...(record.inside?.cause === undefined ? [] : [spelledOut(record.inside.cause)]),
+    ...insideSentences(record, write, copies, lead, rows),
+    ...consumerSentences(record, history, lead, rows),
+  ]
+  const why = whyOfAnomaly(record, lead, { period, faults: atPoints ? [] : sentences, evidence, promises })
+  return { ...(why && { why }), ...nextStep(record, lead, period, rows, ofCode?.next), faults }
 }
 
 /** The worst anomaly names the run, even if it has no operations and the report explains another. */
@@ -133,59 +134,18 @@ function leadOf(all: readonly DistinctAnomaly[]): DistinctAnomaly | undefined {
   return all.find(({ anomaly }) => anomaly === first)
 }
 
-/** Returns the labelled sentences with which the terminal, the page and a failed test explain a violation. */
-export function diagnosisRows({ what, isExample, why = '', guess = '', next = '' }: Diagnosis): readonly Row[] {
+/** Returns the labelled sentences with which the terminal, the page and a failed test explain a violation. A command needs the run's `folder`. */
+export function diagnosisRows(diagnosis: Diagnosis, folder?: string): readonly Row[] {
+  const { what, isExample, why = '', next = '', nextCommand } = diagnosis
+  const command = folder === undefined ? undefined : nextCommand?.(folder)
   return [
     { label: isExample ? 'example' : 'what', text: what },
     { label: 'why', text: why },
-    ...guess.split('\n').map((text) => ({ label: 'a guess', text })),
     { label: 'next', text: next },
+    { label: '', text: command ?? '', isCommand: true },
   ].filter(({ text }) => text !== '')
 }
 
-type Grounds = {
-  readonly faults: readonly FaultView[]
-  /** Sentences on the crash points or the log lines that did the damage, or may have. */
-  readonly ofFaults: readonly string[] | undefined
-  readonly evidence: readonly string[]
-  readonly promises: readonly string[]
-}
-
-/** Explains the violation. Faults are listed by time and node alone, so if no evidence links them to it, the text says that first. */
-function whyOf(record: RunRecord, lead: Anomaly, witness: readonly OperationView[], grounds: Grounds): string {
-  const { faults, ofFaults, evidence, promises } = grounds
-  const atLines = record.crashPoints === undefined ? ofFaults : undefined
-  if (lead.cause !== undefined)
-    return [
-      lead.cause,
-      ...(witness.length === 0 ? (atLines ?? []) : [...promises, ...(atLines ?? faultSentences(record, faults))]),
-    ].join(' ')
-  // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
-  const isAllowed = promises.length > defectSentences(record.scenario).length
-  const isExplained =
-    evidence.length > 0 || isAllowed || ofFaults !== undefined || faults.some((fault) => hasDropped(record, fault))
-  const circumstances = ofFaults ?? faultSentences(record, faults)
-  const prelude = record.inside?.prelude?.map(spelledOut) ?? []
-  const observed = [...prelude, ...circumstances]
-  // For a user's own configuration, the sentence about the settings comes first, because it is the likeliest cause.
-  const isOwn = (record.scenario.configuration ?? record.scenario.attached) !== undefined
-  return [
-    ...(isOwn ? promises : []),
-    ...(isExplained ? circumstances : observed.length > 0 ? [NO_CAUSE, ...observed] : []),
-    ...downSentences(record, lead.name),
-    ...(isCalm(record, endOf(lead.name, witness)) ? ['This case happened before the first fault.'] : []),
-    ...evidence,
-    ...(isExplained ? prelude : []),
-    ...(evidence.length === 0 && witness.length > 0 && !lead.whiteBox ? monitorSentences(record) : []),
-    ...crashSentences(record, lead),
-    ...(isOwn ? [] : promises),
-  ].join(' ')
-}
-
-/**
- * Diagnoses an isolation anomaly. Most such anomalies need no fault, so only faults that overlap the transactions are
- * named.
- */
 function transactionDiagnosis(
   record: RunRecord,
   history: History,
@@ -194,12 +154,10 @@ function transactionDiagnosis(
 ): Diagnosis {
   const { cycle, conclusion } = witness
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
-  const views = faultViews(record).map(fromItsBeginning)
-  const guessed = explainingFaults(record, views, operations, undefined, undefined)
-  const blamed = heldLineCause(record, views, operations)
-  const faults = blamed?.faults ?? withDataLoss(record, views, guessed, lead.anomaly.name, operations)
+  const period = periodOfAnomaly(record, lead.anomaly, operations, undefined)
+  const { faults, sentences: ofFaults } = suspectsText(record, period)
   const isPromisedLevel = (record.scenario.settings['check'] ?? 'promised') === 'promised'
-  const { sentences, rows } = unpromised(record, faults, lead.anomaly.name, operations, isPromisedLevel)
+  const { sentences, rows } = unpromised(record, period, lead.anomaly.name, isPromisedLevel)
   const why = [
     ...(cycle.length === 0 ? [] : [conclusion]),
     ...(lead.anomaly.cause === undefined ? [] : [lead.anomaly.cause]),
@@ -208,13 +166,15 @@ function transactionDiagnosis(
       : []),
     ...monitorSentences(record),
     ...levelSentences(record),
-    ...(faults.length === 0 ? ['No fault was in force.'] : (blamed?.sentences ?? faultSentences(record, faults))),
+    ...(faults.length === 0 ? ['No fault was in force.'] : []),
+    ...ofFaults,
     ...sentences,
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')
   const headline = isolationHeadline(record, lead.anomaly, witness)
-  const next = safeSettingsStep(rows) ?? generalStep(record, lead.anomaly)
-  return { headline, names: [lead.anomaly.name], what, why: why.join(' '), next, lead, faults }
+  const next = nextStep(record, lead.anomaly, period, rows)
+  const text = [...why, ...givenSettingsSentences(record, why)].join(' ')
+  return { headline, names: [lead.anomaly.name], what, why: text, ...next, lead, faults }
 }
 
 /** Only the user knows what an assertion means, so no fault or setting is blamed for it. */
@@ -243,9 +203,4 @@ function isForkedByNode(cycle: IsolationWitness['cycle'], transactions: readonly
     kind !== cycle.at(at - 1)?.kind &&
     kind === (nodeOf(from) === nodeOf(to) ? 'wr' : 'rw')
   return cycle.length > 2 && cycle.every(fits)
-}
-
-/** Returns true if the run has faults, but the violation had happened, at `lastNs`, before the first one began. */
-function isCalm({ faults }: RunRecord, lastNs: number): boolean {
-  return faults.length > 0 && faults.every(({ phases }) => (phases.planned ?? 0) > lastNs)
 }

@@ -4,12 +4,10 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { testedCount } from '../../harness/core/roles.ts'
 import { declaredFor } from '../declared.ts'
 import { DISK_FAMILIES, lostDataSentence } from '../disk-sentences.ts'
-import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
-import type { OperationView } from '../operation-view.ts'
-import { endOf } from './dropped-data.ts'
 import { familyIn } from './fault-steps.ts'
 import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
+import { type FindingPeriod, faultsUntil } from './suspect-faults.ts'
 
 export type DiskPromise = {
   readonly sentence: string
@@ -28,7 +26,7 @@ export function diskPromises(record: RunRecord, violation?: SettingEffect): read
 }
 
 function listedPromises(record: RunRecord, violation: SettingEffect | undefined): readonly DiskPromise[] {
-  if (record.disks === undefined) return []
+  if (record.disks === undefined && violation === undefined) return []
   const { system: name, workload } = record.scenario
   const { promises } = declaredFor(record.scenario, record.declared)
   if (promises === undefined) return []
@@ -53,24 +51,18 @@ function rowSentence(system: string, family: string, row: PromiseRow): string {
 }
 
 /**
- * Returns the guarantees that the settings give up, and at most one that a disk fault voids. All faults before
- * the violation count, except that a disk fault without lasting damage must be among the suspects in `explaining`.
+ * Returns the guarantees that the settings give up, and at most one that a disk fault voids. All faults before the violation count,
+ * except a disk fault that had ended before the period and is within the promises: it cannot have dropped a later write.
  */
-export function unpromised(
-  record: RunRecord,
-  explaining: readonly FaultView[],
-  anomaly: string,
-  witness: readonly OperationView[],
-  needsFault = false,
-): Unpromised {
-  const lastNs = endOf(anomaly, witness)
-  const earlier = record.faults.filter(
-    ({ type, phases: { applied } }) =>
-      applied !== undefined &&
-      applied <= lastNs &&
-      (!DISK_FAMILIES.includes(type) || familyIn(record, type)?.beyondPromises === true),
+export function unpromised(record: RunRecord, period: FindingPeriod, anomaly: string, needsFault = false): Unpromised {
+  const earlier = faultsUntil(record, period.toNs).filter(
+    ({ summary: { type }, endNs = 0 }) =>
+      endNs >= period.fromNs || !DISK_FAMILIES.includes(type) || familyIn(record, type)?.beyondPromises === true,
   )
-  const faults = familiesOf(record, [...explaining.map(({ summary }) => summary), ...earlier])
+  const faults = familiesOf(
+    record,
+    earlier.map(({ summary }) => summary),
+  )
   // If the promised isolation level was violated, it is no explanation that the settings give up a stronger level.
   const violation = { anomaly, ...faults, needsFault }
   const sentences = settingSentences(record.scenario, violation, record.declared)

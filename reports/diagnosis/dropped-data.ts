@@ -1,30 +1,14 @@
-/**
- * Connects a violation on real nodes to a fault that dropped data: a power loss, a wipe or a restore. ordeal does not know which bytes
- * held an operation, so the sentences say only what was dropped after it, and never that this was the cause.
- */
+/** Says what a power loss dropped on real nodes. Ordeal does not know which bytes held an operation, so it never calls that the cause. */
 import { promisedName } from '../../harness/core/faults/conduct.ts'
-import { losesData } from '../../harness/core/faults/mishaps.ts'
 import { severityOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { serverCount } from '../../harness/core/roles.ts'
 import { sharedLosses } from '../disk-sentences.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
-import type { OperationView } from '../operation-view.ts'
-import { faultSentence } from './fault-sentence.ts'
 import { familyIn } from './fault-steps.ts'
 
-/** The kernel writes data back by itself within about this time, so a later power loss cannot drop it. */
-const WRITEBACK_NS = 35e9
-
-function isLoss(anomaly: string): boolean {
+export function isLoss(anomaly: string): boolean {
   return severityOf(anomaly) <= severityOf('lost-element')
-}
-
-/** Returns the time by which the violation had happened, or Infinity if unknown, as when the only evidence is the lost write. */
-export function endOf(anomaly: string, witness: readonly OperationView[]): number {
-  if (witness.length === 0 || (isLoss(anomaly) && witness.length === 1)) return Number.POSITIVE_INFINITY
-  return Math.max(...witness.map(({ startNs, endNs }) => endNs ?? startNs))
 }
 
 function lossesOf({ disks }: RunRecord, { summary }: FaultView) {
@@ -32,53 +16,8 @@ function lossesOf({ disks }: RunRecord, { summary }: FaultView) {
   return summary.flapNs === undefined ? (disks?.powerLosses ?? []).filter(({ fault }) => fault === summary.fault) : []
 }
 
-/**
- * Returns the faults to blame for an anomaly: those `guessed` from timing alone, or a power loss if it fits better. The power loss must
- * have dropped data on a majority, soon after one of the anomaly's operations succeeded and before the anomaly was observed. For a loss,
- * a wipe or a restore in that time fits too.
- */
-export function withDataLoss(
-  record: RunRecord,
-  all: readonly FaultView[],
-  guessed: readonly FaultView[],
-  anomaly: string,
-  witness: readonly OperationView[],
-): readonly FaultView[] {
-  const lastNs = endOf(anomaly, witness)
-  const fitting = all.filter((fault) => {
-    const { state, startNs: atNs = -1 } = fault
-    const dropping = lossesOf(record, fault).filter(({ files }) => files.length > 0)
-    const isAfterSuccess = witness.some(
-      ({ outcome, startNs, endNs = startNs }) => outcome === 'ok' && startNs <= atNs && atNs - endNs <= WRITEBACK_NS,
-    )
-    const tookData =
-      2 * dropping.length > serverCount(record.scenario) ||
-      (isLoss(anomaly) && losesData(fault.summary.type, record.ownFamilies))
-    return state === 'in force' && tookData && isAfterSuccess && atNs <= lastNs
-  })
-  // Look for the first power loss since the anomaly's latest successful operation, since older writes may have survived.
-  const sinceNs = Math.max(
-    ...witness.map(({ outcome, startNs }) =>
-      outcome === 'ok' && startNs <= (fitting.at(-1)?.startNs ?? -1) ? startNs : -1,
-    ),
-  )
-  const best = (isLoss(anomaly) ? undefined : fitting.find(({ startNs = -1 }) => startNs >= sinceNs)) ?? fitting[0]
-  if (best === undefined) return guessed
-  const other = guessed.filter(({ summary }) => summary.type !== best.summary.type).slice(-1)
-  return [...other, best].sort((a, b) => (a.startNs ?? 0) - (b.startNs ?? 0))
-}
-
-export function hasDropped(record: RunRecord, fault: FaultView): boolean {
-  return lossesOf(record, fault).some(({ files }) => files.length > 0)
-}
-
-/** Describes the faults, each power loss with what it dropped. */
-export function faultSentences(record: RunRecord, faults: readonly FaultView[]): readonly string[] {
-  return faults.flatMap((fault) => [faultSentence(fault, record), ...droppedSentences(record, fault)])
-}
-
 /** Returns a sentence such as 'n1, n2 and n3 had not synced the last 41 kB of wal/0.wal.' */
-function droppedSentences(record: RunRecord, fault: FaultView): readonly string[] {
+export function droppedSentences(record: RunRecord, fault: FaultView): readonly string[] {
   const losses = lossesOf(record, fault)
   if (losses.length === 0 || fault.state !== 'in force') return []
   const [first, ...others] = sharedLosses(losses)

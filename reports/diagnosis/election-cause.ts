@@ -7,7 +7,7 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import { declaredFor } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
-import type { Cause } from './explaining-faults.ts'
+import type { Cause } from './circumstances.ts'
 import { partitionOf } from './partition.ts'
 
 /** A change of leader shows in the history within this time, because clients poll each node several times a second. */
@@ -93,7 +93,7 @@ function succession(
       const sentence =
         `${commitText(first)}. ` +
         `By ${seconds(again.completedNs)} ${second.node} had become leader with ${word} ${second.value.token}, which is not higher.`
-      return { sentences: [sentence], restarts: { fromNs: first.completedNs, toNs: again.completedNs } }
+      return { sentences: [sentence] }
     }
   }
   if (led.first === undefined || older.value.token === newer.value.token) return undefined
@@ -113,7 +113,7 @@ function succession(
     sentences: [
       `${commitText(older)}${unreached}. Later ${newer.node} was elected and led with ${since}, but did not keep the committed value.`,
     ],
-    ...(cut === undefined ? { near: { nodes: [older.node], timeNs: led.first.completedNs } } : { faults: [cut] }),
+    ...(cut !== undefined && { faults: [cut] }),
   }
 }
 
@@ -134,7 +134,7 @@ function unsettled(
     const sentence = `${last.node} was the last node to answer that it led, at ${seconds(last.completedNs)}.`
     return {
       sentences: [sentence, ...effortSentences(claimsAfterStops(history, earlier, record.ownFamilies), last, late)],
-      near: { nodes: [last.node], timeNs: last.completedNs + NOTICED_NS },
+      sinceNs: last.completedNs,
     }
   }
   const starts = late.flatMap(({ node }) => {
@@ -143,10 +143,7 @@ function unsettled(
   })
   const since = listed(starts.map(({ node, completedNs }) => `${node} since ${seconds(completedNs)}`))
   const sentence = `None of them gave way to another: they had been answering that they led, ${since}.`
-  return {
-    sentences: [sentence],
-    near: { nodes: [], timeNs: Math.max(...starts.map(({ completedNs }) => completedNs)) },
-  }
+  return { sentences: [sentence], sinceNs: Math.max(...starts.map(({ completedNs }) => completedNs)) }
 }
 
 /** Says whether the nodes tried to elect a successor to the last leader. This needs the nodes to report election message counts. */

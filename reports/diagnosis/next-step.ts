@@ -6,7 +6,16 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
 import { isWorthShrinking } from '../plan-steps.ts'
-import { patternGuess } from './event-patterns.ts'
+import { shrinkCommand } from '../run-sentences.ts'
+import type { FindingPeriod } from './suspect-faults.ts'
+import { isBeforeFaults } from './why.ts'
+
+export type NextStep = {
+  /** What the reader should do next. */
+  readonly next?: string | undefined
+  /** Returns the command that does it, given the run's folder. */
+  readonly nextCommand?: (folder: string) => string | undefined
+}
 
 /** Returns the change that makes the blamed settings safe, if they have safe values. */
 export function safeSettingsStep(blamed: readonly PromiseRow[]): string | undefined {
@@ -17,12 +26,25 @@ export function safeSettingsStep(blamed: readonly PromiseRow[]): string | undefi
   return `${change}, and run the test again.`
 }
 
-/** Returns a step that finds out more, for a violation that no setting explains. */
-export function generalStep(record: RunRecord, { name, cause }: Anomaly): string | undefined {
-  // A checker's own cause and a guess bring their advice, and an expected violation needs none.
-  if (cause !== undefined || patternGuess(record) !== undefined || record.expectationMet) return undefined
-  if (name === LONG_OUTAGE) return 'Check the timeouts after which servers and clients fail over, or raise the limit.'
-  if (isOwnCode(record.scenario)) return 'Check which acknowledgements, retries and consistency your client asks for.'
-  if (isWorthShrinking(record)) return 'Run ordeal shrink on this run to find the faults that matter.'
-  return record.startedAt === 'unknown' ? undefined : 'See what came before on the timeline of the report.'
+/** Returns an experiment with the `blamed` settings, or else the `advice` for the user's code, or else a step that finds out more. */
+export function nextStep(
+  record: RunRecord,
+  anomaly: Anomaly,
+  period: FindingPeriod,
+  blamed: readonly PromiseRow[],
+  advice?: string,
+): NextStep {
+  const change = safeSettingsStep(blamed)
+  if (change !== undefined) return { next: change }
+  // An expected violation needs no advice.
+  if (advice !== undefined || record.expectationMet) return { next: advice }
+  if (anomaly.name === LONG_OUTAGE)
+    return { next: 'Check the timeouts after which servers and clients fail over, or raise the limit.' }
+  if (isWorthShrinking(record) && !isBeforeFaults(record, period))
+    return { next: 'Run ordeal shrink on this run to find the faults that matter.', nextCommand: shrinkCommand }
+  // A checker's own cause brings its advice.
+  if (anomaly.cause !== undefined) return {}
+  if (isOwnCode(record.scenario))
+    return { next: 'Check which acknowledgements, retries and consistency your client asks for.' }
+  return record.startedAt === 'unknown' ? {} : { next: 'See what came before on the timeline of the report.' }
 }

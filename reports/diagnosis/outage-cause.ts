@@ -4,21 +4,19 @@ import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { seconds } from '../format.ts'
-import { exitNotes, faultsOfOutage } from '../outage-sentences.ts'
-import type { Cause } from './explaining-faults.ts'
+import { exitNotes } from '../outage-sentences.ts'
+import type { Cause } from './circumstances.ts'
 
-const MOST_FAULTS = 3
 /** The leader is sampled twice a second, and a sample may wait for a silent node. So an election is seen up to this much later. */
 const SEEN_WITHIN_NS = 2e9
 
-/** Names the faults of an outage that exceeded its limit, and says whether another node took over. */
+/** Says whether another node took over during an outage that exceeded its limit. */
 export function outageCause(record: RunRecord, history: History, { name, key, ops }: Anomaly): Cause | undefined {
   if (name !== LONG_OUTAGE) return undefined
   const outage = findOutages(history, record.conditions, record.conditions?.startingUntilNs).find(
     (each) => each.node === undefined && each.key === key && each.ops[0] === ops[0],
   )
   if (outage === undefined) return undefined
-  const faults = faultsOfOutage(record, outage).slice(0, MOST_FAULTS)
   const [first, ...later] = record.leaders ?? []
   const next = later.find(({ timeNs }) => timeNs > outage.fromNs && timeNs <= outage.toNs + SEEN_WITHIN_NS)
   const election = next
@@ -29,7 +27,6 @@ export function outageCause(record: RunRecord, history: History, { name, key, op
   const { pair, error } = history.columns
   const code = error.get(pair[ops.at(-1) as number] as number)?.code
   return {
-    faults,
     sentences: [
       ...exitNotes(record, outage.toNs).map((note) => `${note}.`),
       ...(isLed ? [election] : []),

@@ -22,12 +22,13 @@ export function settingSentences(tested: TestedSetup, violation?: SettingEffect,
   return [
     ...weakerGuarantee(tested, blamedRows(tested, violation, stored), declaredFor(tested, stored)),
     ...defectSentences(tested),
-    ...unfenced(tested),
+    ...unfenced(tested, violation),
   ]
 }
 
-function unfenced({ settings }: TestedSetup): readonly string[] {
-  return settings['fencing'] === 'off' ? ['With fencing=off, the resource does not check tokens.'] : []
+function unfenced({ settings }: TestedSetup, violation: SettingEffect | undefined): readonly string[] {
+  const isOfResource = violation === undefined || violation.anomaly === 'stale-effect'
+  return isOfResource && settings['fencing'] === 'off' ? ['With fencing=off, the resource does not check tokens.'] : []
 }
 
 /** Returns true if a documented guarantee or limitation concerns the violation's faults and, if one is given, its `anomaly`. */
@@ -63,11 +64,21 @@ function givenUp(tested: TestedSetup, violation: SettingEffect | undefined, decl
 
 /** Returns the rows of the one guarantee whose loss explains the violation best. */
 export function blamedRows(tested: TestedSetup, violation?: SettingEffect, stored?: Declared): readonly PromiseRow[] {
-  const others = givenUp(tested, violation, declaredFor(tested, stored))
+  const declared = declaredFor(tested, stored)
+  const others = givenUp(tested, violation, declared)
   const missing = others.find(({ explains, instead }) => instead && explains?.anomalies) ?? others[0]
   if (missing === undefined) return []
+  if (missing.instead === undefined) return [withDefaultInstead(missing, declared)]
   // Each of several unsafe settings may be the cause, so all must change.
   return [missing, ...others.filter(({ guarantee, instead }) => instead && guarantee === missing.guarantee)]
+}
+
+/** A row that names no safe value rests on a setting that the user changed, so the default is the value to try. */
+function withDefaultInstead(row: PromiseRow, { defaults }: Declared): PromiseRow {
+  const changed = Object.entries(defaults).find(([name, value]) =>
+    row.settings.some((each) => each.startsWith(`${name}=`) && each !== `${name}=${value}`),
+  )
+  return changed === undefined ? row : { ...row, instead: changed.join('=') }
 }
 
 function weakerGuarantee(tested: TestedSetup, rows: readonly PromiseRow[], declared: Declared): readonly string[] {

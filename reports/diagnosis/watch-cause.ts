@@ -6,7 +6,7 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { WatchEvent, WatchMessage } from '../../harness/core/watch.ts'
 import { counted, seconds } from '../format.ts'
 import { isInvocation, type OperationView, operationsOf, operationView } from '../operation-view.ts'
-import type { Cause } from './explaining-faults.ts'
+import type { Cause } from './circumstances.ts'
 
 type Streamed = { readonly watches?: readonly { readonly messages: readonly WatchMessage[] }[] }
 
@@ -32,16 +32,13 @@ export function watchCause({ inside }: RunRecord, history: History, anomaly: Ano
   const compaction = compactionsOf(history).findLast(
     ({ revision, startNs }) => wrong <= revision && revision <= next && startNs < stream.startNs,
   )
-  if (name === 'missing-event' && compaction !== undefined) {
-    const wasDone = compaction.outcome === 'ok' && (compaction.endNs ?? stream.startNs) < stream.startNs
-    return { sentences: [compactionSentence(compaction, wrong)], ...(wasDone ? { faults: [] } : {}) }
-  }
-  if (snapshot !== undefined)
-    return { sentences: [snapshotSentence(snapshot)], near: { nodes: [snapshot.node], timeNs: snapshot.timeNs } }
+  if (name === 'missing-event' && compaction !== undefined)
+    return { sentences: [compactionSentence(compaction, wrong)] }
+  if (snapshot !== undefined) return { sentences: [snapshotSentence(snapshot)], sinceNs: snapshot.timeNs }
   const batch = ['torn-transaction', 'reordered-event'].includes(name)
     ? batchSentence(history, stream, wrong)
     : undefined
-  return batch === undefined ? undefined : { sentences: [batch], faults: [] }
+  return batch === undefined ? undefined : { sentences: [batch] }
 }
 
 function snapshotSentence({ timeNs, node, from, to }: InstalledSnapshot): string {

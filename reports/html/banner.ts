@@ -24,7 +24,7 @@ import { capitalized, count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking } from '../plan-steps.ts'
+import { hasFaults, isPlanInDoubt } from '../plan-steps.ts'
 import {
   againCommand,
   effortText,
@@ -32,7 +32,6 @@ import {
   foundInstead,
   guaranteesOf,
   runFacts,
-  shrinkCommand,
   skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,
@@ -112,9 +111,12 @@ export function banner(
   const isAboutRisks = diagnosis === undefined || record.riskTrials !== undefined
   // Steps and crash points have tables that say what each of them damaged.
   const timings = (record.app ?? record.crashPoints) === undefined ? timingSentences(damages, faults) : []
+  const nextCommand = diagnosis?.nextCommand?.(folder ?? 'FOLDER')
   const first = verdictCard(record.verdict, headline, subtitle, [
     totalFigures(totalsOf(record), damagesOf(record)),
-    diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, diagnosis, timings),
+    diagnosis === undefined
+      ? html`<p class="lead">${meaning(record)}</p>`
+      : cause(record, diagnosis, timings, nextCommand && typed(nextCommand)),
     anomalyQuote(record),
     diagnosis === undefined && [
       [findingBlocks(record), crashBlocks(record)],
@@ -143,7 +145,7 @@ export function banner(
     !record.app && figures(record, faults),
     isOwnCode(record.scenario)
       ? repeatOwnCode(record, hasPlanFile)
-      : [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record, typed(shrinkCommand(folder)))],
+      : [replay(typed(againCommand(record, folder))), hasPlanFile && planFile(record)],
   )
   return lines(first, card('details', 'More about this run', second))
 }
@@ -181,11 +183,10 @@ function replay(command: string): Markup {
   return html`<div class="replay"><div>${label}${copy}</div>${code}</div>`
 }
 
-function planFile(record: RunRecord, command: string): Content {
+function planFile(record: RunRecord): Content {
   if (!hasFaults(record)) return undefined
   const edit = html`<a href="plan.yaml">plan.yaml</a> has the faults of this run. Edit a copy, and run it with <code>--nemesis</code>.`
-  const shrink = html`<code data-folder="./">${command}</code> looks for fewer and shorter faults that show the same anomaly.`
-  return html`<div class="acting">${note(edit)}${isWorthShrinking(record) && note(shrink)}</div>`
+  return html`<div class="acting">${note(edit)}</div>`
 }
 
 /** `ordeal up` records no operations, and neither does a test that only injects faults. Nobody has then asked for a verdict. */

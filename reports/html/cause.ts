@@ -1,6 +1,6 @@
 /**
- * Builds the first screen of an invalid run: what broke, why, and a picture. The picture includes the fault that
- * explains the anomaly, however much earlier that fault acted.
+ * Builds the first screen of an invalid run: what broke, why, and a picture. The picture includes the faults that
+ * the sentences describe, however much earlier they acted.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -37,7 +37,7 @@ const FAULT_SHOWN_NS = 5e9
 const MOST_OWN_LANES = 6
 const MOST_OTHERS = 2
 
-export function cause(record: RunRecord, diagnosis: Diagnosis, timings: readonly Markup[]): Markup {
+export function cause(record: RunRecord, diagnosis: Diagnosis, timings: readonly Markup[], command?: string): Markup {
   const headline = headlineOf(diagnosis.lead.anomaly.name)
   const others = findingsOf(record)
     .slice(1)
@@ -50,6 +50,7 @@ export function cause(record: RunRecord, diagnosis: Diagnosis, timings: readonly
         ? html`<dt>${capitalized(label)}</dt><dd class="witness-sentence">${text}</dd>`
         : definition(capitalized(label), record.crashPoints === undefined ? text : withCode(text)),
     ),
+    command !== undefined && html`<dt></dt><dd><code class="command" data-folder="./">${command}</code></dd>`,
     also.length > 0 && definition('Also', `${clipped(also.join('. '), 300)}.`),
   ]
   // The remedy stays below what it answers. One kind of damage is enough here, since the timeline has all.

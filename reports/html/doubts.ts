@@ -12,7 +12,7 @@ import { details } from './blocks.ts'
 import { type Content, html } from './markup.ts'
 
 export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results' | 'quotes'>): Content {
-  return findingGroups(record, leadFinding(record)).map(({ code, rest, errors, logs, quote, remedy }) => [
+  return findingGroups(record, leadFinding(record)).map(({ code, rest, errors, logs, quote, why, remedy }) => [
     html`<p class="lead"><b>Finding</b> <code>${code}</code>${clipped(rest, LONGEST_ROW)}</p>`,
     errors.map(
       (error) =>
@@ -20,6 +20,7 @@ export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results' | 'q
     ),
     logs.map(serverLog),
     quoteBlock(quote),
+    why !== '' && html`<p class="lead"><b>Why:</b> ${clipped(why, LONGEST_ROW)}</p>`,
     html`<p class="lead"><b>Next:</b> ${remedy}</p>`,
   ])
 }

@@ -75,7 +75,7 @@ export function findings(
     .slice(MOST_FINDINGS)
     .flatMap(({ lead, elsewhere, consequences }) => [lead, ...elsewhere, ...consequences])
   const articles = all.slice(0, MOST_FINDINGS).map(({ lead, elsewhere, total, consequences, inside }, i) => {
-    const consequencesTitle = counted(consequences.length, 'likely consequence')
+    const consequencesTitle = counted(consequences.length, 'related anomaly', 'related anomalies')
     const insideTitle = `Also seen inside the nodes: ${counted(inside.length, 'anomaly', 'anomalies')}`
     const parts = lines(
       finding(lead, ++number, scene, logs),

@@ -31,7 +31,7 @@ import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { sweepRows } from '../log-points.ts'
 import { outageRows } from '../outage-sentences.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking, momentsText, NOTABLE_NS, stepSummary } from '../plan-steps.ts'
+import { hasFaults, isPlanInDoubt, momentsText, NOTABLE_NS, stepSummary } from '../plan-steps.ts'
 import { quoteRows } from '../quote-sentences.ts'
 import { riskReport, trialSentence } from '../risk-sentences.ts'
 import {
@@ -46,7 +46,6 @@ import {
   outcomeOf,
   outcomeText,
   runFacts,
-  shrinkCommand,
   skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,
@@ -72,7 +71,7 @@ export type TextOptions = {
   readonly reportPath?: string
   /** The path of the bundle, as the user would type it in this terminal. */
   readonly bundlePath?: string
-  /** The path of the run's plan.yaml, if it has one. The report then points to it, and to `ordeal shrink` if that can help. */
+  /** The path of the run's plan.yaml, if it has one. The report then points to it. */
   readonly planPath?: string
   /**
    * Adds the witness, or statistics per operation and fault. Otherwise the report drops its lesser rows to fit a screen.
@@ -98,6 +97,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   refuseUnknown('textReport()', options, { colour: 1, reportPath: 1, bundlePath: 1, planPath: 1, verbose: 1 })
   const paint: Paint = (style, text) => (options.colour ? `\u001b[${ANSI[style]}m${text}\u001b[0m` : text)
   const diagnosis = diagnosisOf(record, history)
+  const folder = folderOf(options.reportPath)
   const head = headline(record, diagnosis, paint)
   const clients = clientRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const settings = safetyRows(record).flatMap(({ label, text }) => rows(label, text, paint))
@@ -116,12 +116,12 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     ...pathLines(record, options, paint),
   ]
   if (options.verbose === true)
-    return `${[...head, ...verboseLines(record, history, diagnosis, paint), ...ending, ...hintLines(record, paint)].join('\n')}\n`
+    return `${[...head, ...verboseLines(record, history, diagnosis, folder, paint), ...ending, ...hintLines(record, paint)].join('\n')}\n`
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   // The quoted log lines must not push out other rows.
   const quoted = shortLines((record.quotes ?? []).flatMap(quoteRows), 0, unpainted)
   const room = HEIGHT + quoted.length - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
-  const all = [...shortRows(record, history, diagnosis), ...planFileRows(record, options)].filter(
+  const all = [...shortRows(record, history, diagnosis, folder), ...planFileRows(record, options)].filter(
     ({ isDetail }) => !isDetail || showsDetails(record, options),
   )
   const needed = all.filter(({ isOptional }) => !isOptional)
@@ -146,7 +146,7 @@ function riskRows(record: RunRecord, remedy: string | undefined, paint: Paint): 
 
 function shortLines(all: readonly Row[], room: number, paint: Paint): readonly string[] {
   const plain = all.map((each) => {
-    const text = withPlainNotation(each.text)
+    const text = each.isCommand ? each.text : withPlainNotation(each.text)
     // A label that is too wide for its column begins the text instead.
     return each.label.length < LABEL_WIDTH
       ? { ...each, text }
@@ -161,9 +161,11 @@ function verboseLines(
   record: RunRecord,
   history: History,
   diagnosis: Diagnosis | undefined,
+  folder: string | undefined,
   paint: Paint,
 ): readonly string[] {
   return [
+    ...(diagnosis === undefined ? [] : shortLines(diagnosisRows(diagnosis, folder), HEIGHT, paint)),
     ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
     ...shortLines(findingRows(record, LOG_LINES.full, leadFinding(record)), 0, paint),
     ...shortLines(crashRows(record), 0, paint),
@@ -220,25 +222,17 @@ function planLines(record: RunRecord, height: number, paint: Paint, isShort = fa
 /** Returns the row that mentions plan.yaml, without its path. The row is dropped if the explanation of a violation needs the space. */
 function planFileRows(record: RunRecord, { planPath }: TextOptions): readonly Row[] {
   if (planPath === undefined || !hasFaults(record)) return []
-  const use = isWorthShrinking(record)
-    ? '`ordeal shrink` finds those that matter'
-    : 'pass it to --nemesis to replay them'
-  return [{ label: 'saved', text: `the faults in plan.yaml; ${use}`, isOptional: true, isDetail: true }]
-}
-
-function planFileLines(record: RunRecord, { planPath }: TextOptions, paint: Paint): readonly string[] {
-  if (planPath === undefined || !hasFaults(record)) return []
-  const shrink = row('shrink', line(shrinkCommand(planPath.replace(/\/?[^/]*$/, '')), 400), paint)
-  return [row('plan file', line(planPath, 400), paint), ...(isWorthShrinking(record) ? [shrink] : [])]
+  const text = 'the faults in plan.yaml; pass it to --nemesis to replay them'
+  return [{ label: 'saved', text, isOptional: true, isDetail: true }]
 }
 
 /** Paths and commands are never wrapped, so that they can be copied. */
 function pathLines(record: RunRecord, options: TextOptions, paint: Paint): readonly string[] {
-  const { reportPath, bundlePath } = options
+  const { reportPath, bundlePath, planPath } = options
   return [
     ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
     ...(bundlePath === undefined ? [] : [row('bundle', line(bundlePath, 400), paint)]),
-    ...(options.verbose === true ? planFileLines(record, options, paint) : []),
+    ...(options.verbose && planPath && hasFaults(record) ? [row('plan file', line(planPath, 400), paint)] : []),
     ...(showsDetails(record, options)
       ? [row('run again', visibleLine(againCommand(record, folderOf(reportPath))), paint)]
       : []),
@@ -303,7 +297,6 @@ function brokenLines(record: RunRecord, history: History, diagnosis: Diagnosis, 
   const found = anomaliesOf(record).length - names.length
   const more = found > 0 ? `, ${counted(found, 'more anomaly', 'more anomalies')}` : ''
   return [
-    ...shortLines(diagnosisRows(diagnosis), HEIGHT, paint),
     ...timingLines(record, history, paint),
     ...witnessLines(record, history, lead.anomaly).map((text) => line(text, 160)),
     ...rows('broken', brokenText(record, names.join(', ') + more, true), paint),

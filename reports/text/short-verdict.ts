@@ -45,7 +45,12 @@ const MOST_KINDS = 4
 const MOST_OPERATIONS = 3
 
 /** Returns the rows that appear between the headline and the paths. */
-export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
+export function shortRows(
+  record: RunRecord,
+  history: History,
+  diagnosis: Diagnosis | undefined,
+  folder?: string,
+): readonly Row[] {
   const liveness = livenessRow(record)
   const cameBack = liveness?.came === 'by itself'
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
@@ -55,7 +60,9 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
   const finding = leadFinding(record)
   const isUnexplained = record.verdict === 'unknown' && finding === undefined
   const rows: readonly Row[] = [
-    ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
+    ...(diagnosis === undefined
+      ? []
+      : [...diagnosisRows(diagnosis, folder), ...brokenRows(record, history, diagnosis)]),
     ...findingRows(record, LOG_LINES.short, finding),
     ...crashRows(record),
     { label: isUnexplained ? 'why' : 'note', text: reasons },
@@ -83,7 +90,6 @@ function brokenRows(record: RunRecord, history: History, diagnosis: Diagnosis): 
   const { lead, names } = diagnosis
   const { total, operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS + 1)
   return [
-    ...diagnosisRows(diagnosis),
     {
       label: 'witness',
       text:
