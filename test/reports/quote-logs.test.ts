@@ -61,7 +61,15 @@ function stallWith(sign, suspects) {
   const outage = { nodes: ['n1', 'n2', 'n3'], seconds: 20, untilNs: 60e9 }
   const stall = { status: 'found', sentence: 'nobody served', sign, suspects, outage }
   const results = [resultWith({ name: 'majority-stalled' })]
-  return { ...ATTEMPT, zeroAt: ZERO, sequence: undefined, stall, results, violations: ['majority-stalled'] }
+  return {
+    ...ATTEMPT,
+    zeroAt: ZERO,
+    sequence: undefined,
+    damage: undefined,
+    stall,
+    results,
+    violations: ['majority-stalled'],
+  }
 }
 
 const quoting = (record, logs) => withQuotes(folderWithLogs(logs), record, HISTORY)

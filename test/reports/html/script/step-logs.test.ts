@@ -21,9 +21,9 @@ function pageWith(lines, record = RECORD, history = LOSS.evidence.history) {
   return readFileSync(join(folder, 'report.html'), 'utf8')
 }
 
-it('the page opens with the cause, and folds the filler requests away', () => {
+it('the page opens with the evidence, and folds the filler requests away', () => {
   const page = pageWith([])
-  expect(page).toMatch(/\(vote-by-length\).*Writes acknowledged/s)
+  expect(page).toMatch(/As the leader after a later commit.*Writes acknowledged/s)
   const [shown, folded] = page.split('id="operations"')[1].split('<details')
   expect([shown.includes('tail-'), folded.includes('commit')]).toEqual([false, true])
 })
