@@ -1,5 +1,4 @@
 /** Describes the faults and settings that may have mattered for a finding. None of the sentences calls one of them the cause. */
-import { plainFault } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { chosenSettings } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
@@ -27,33 +26,33 @@ export type SuspectsText = {
   /** The faults that have a sentence of their own, in order of time. */
   readonly faults: readonly FaultView[]
   readonly sentences: readonly string[]
+  /** The sentences on all other faults. They follow the evidence, so that they do not bury it. */
+  readonly rest: readonly string[]
 }
 
-/** Describes every fault that may have mattered. Those in `first` get a sentence of their own in any case. */
+/** Describes every fault that may have mattered. If the evidence speaks of some, they come `first`, in place of the closest. */
 export function suspectsText(record: RunRecord, period: FindingPeriod, first: readonly FaultView[] = []): SuspectsText {
   const suspects = [...first, ...without(suspectFaults(record, period), first)]
   const lasting = suspects.filter((fault) => endOfEffect(record, fault) > Math.max(period.toNs, fault.endNs ?? 0))
   const closestOfKinds = [...byKind(lasting).values()].flatMap((same) => same.slice(0, 1))
-  const faults = inOrder([...new Set([...suspects.slice(0, MOST.described), ...closestOfKinds])])
+  const faults = inOrder([...new Set([...suspects.slice(0, first.length || MOST.described), ...closestOfKinds])])
   const others = inOrder(without(suspects, faults))
   const earlier = without(faultsUntil(record, period.toNs), suspects)
-  const sentences = [
-    ...faults.flatMap((fault) => describe(record, fault, period)),
+  const rest = [
     ...(others.length === 0 ? [] : [`Other faults may have mattered too: ${listByKind(others)}.`]),
     ...(earlier.length === 0 ? [] : [endedSentence(earlier)]),
   ]
-  return { faults, sentences }
+  return { faults, sentences: faults.flatMap((fault) => describe(record, fault, period)), rest }
 }
 
 function describe(record: RunRecord, fault: FaultView, { fromNs, toNs }: FindingPeriod): readonly string[] {
   const { state, endNs = 0 } = fault
   const backNs = stepBackNs(record, fault)
   const isBehind = backNs > 0 && endNs < toNs && endNs + backNs > fromNs
-  const caughtUp = endNs + backNs > toNs ? `, and had not caught up by ${seconds(toNs)}` : ''
   return [
     faultSentence(fault, record),
     ...(state === 'in force' ? [] : ['No measurement confirmed that fault.']),
-    ...(isBehind ? [`Then the clock went back by up to ${seconds(backNs)}${caughtUp}.`] : []),
+    ...(isBehind ? [`When that ended, the clock went back by up to ${seconds(backNs)}.`] : []),
     ...droppedSentences(record, fault),
   ]
 }
@@ -63,7 +62,7 @@ function listByKind(faults: readonly FaultView[]): string {
   const texts = [...byKind(faults)].flatMap(([type, same]) =>
     same.length <= MOST.listed
       ? same.map((fault) => `${clipped(fault.label, 120)} at ${start(fault)}`)
-      : `${clipped(plainFault(type), 40)} ${same.length} times from ${start(same[0])} to ${start(same.at(-1))}`,
+      : `${clipped(type, 40)} ${same.length} times from ${start(same[0])} to ${start(same.at(-1))}`,
   )
   return texts.join('; ')
 }

@@ -28,10 +28,11 @@ import { unpromised } from './disk-promises.ts'
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { consumerSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
-import { periodOfAnomaly } from './finding-period.ts'
+import { periodOfAnomaly, tracedMoment } from './finding-period.ts'
 import { type NextStep, nextStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
 import { type CodeAdvice, ownCodeCause } from './own-code-cause.ts'
+import { suspectFaults } from './suspect-faults.ts'
 import { watchCause } from './watch-cause.ts'
 import { whatBroke } from './what-broke.ts'
 import { whyOfAnomaly } from './why.ts'
@@ -102,9 +103,14 @@ function explanationOf(record: RunRecord, history: History, lead: Anomaly, found
     outageCause(record, history, lead) ??
     watchCause(record, history, lead) ??
     electionCause(record, history, lead, views)
-  const period = periodOfAnomaly(record, lead, operations, cause?.sinceNs)
+  const traced = tracedMoment(record, copies)
+  const period = periodOfAnomaly(record, lead, operations, cause?.sinceNs ?? traced?.fromNs)
+  const closest = cause?.faults ?? (traced && suspectFaults(record, traced).slice(0, 1))
+  // Crash points are experiments, which say themselves which kills did the damage.
   const atPoints = crashPointCause(record, views)
-  const { faults, sentences } = atPoints ?? suspectsText(record, period, cause?.faults)
+  const suspects = atPoints
+    ? { faults: atPoints.faults, sentences: [], rest: [] }
+    : suspectsText(record, period, closest)
   // A checker's own cause without any operation, such as a client's crash, has nothing to do with the promises.
   const isApart = lead.cause !== undefined && operations.length === 0
   // A weak isolation level does not explain a lost commit.
@@ -119,8 +125,8 @@ function explanationOf(record: RunRecord, history: History, lead: Anomaly, found
     ...insideSentences(record, write, copies, lead, rows),
     ...consumerSentences(record, history, lead, rows),
   ]
-  const why = whyOfAnomaly(record, lead, { period, faults: atPoints ? [] : sentences, evidence, promises })
-  return { ...(why && { why }), ...nextStep(record, lead, period, rows, ofCode?.next), faults }
+  const why = whyOfAnomaly(record, lead, { period, suspects, evidence, promises })
+  return { ...(why && { why }), ...nextStep(record, lead, period, rows, ofCode?.next), faults: suspects.faults }
 }
 
 /** The worst anomaly names the run, even if it has no operations and the report explains another. */
@@ -154,8 +160,8 @@ function transactionDiagnosis(
 ): Diagnosis {
   const { cycle, conclusion } = witness
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
-  const period = periodOfAnomaly(record, lead.anomaly, operations, undefined)
-  const { faults, sentences: ofFaults } = suspectsText(record, period)
+  const period = periodOfAnomaly(record, lead.anomaly, operations)
+  const { faults, sentences: ofFaults, rest } = suspectsText(record, period)
   const isPromisedLevel = (record.scenario.settings['check'] ?? 'promised') === 'promised'
   const { sentences, rows } = unpromised(record, period, lead.anomaly.name, isPromisedLevel)
   const why = [
@@ -169,6 +175,7 @@ function transactionDiagnosis(
     ...(faults.length === 0 ? ['No fault was in force.'] : []),
     ...ofFaults,
     ...sentences,
+    ...rest,
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')
   const headline = isolationHeadline(record, lead.anomaly, witness)

@@ -5,26 +5,32 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { OperationView } from '../operation-view.ts'
 import { isLoss } from './dropped-data.ts'
+import type { EntryCopies } from './entry-copies.ts'
 import type { FindingPeriod } from './suspect-faults.ts'
+
+/** Returns the moment at which the simulator's trace shows a node going wrong. */
+export function tracedMoment({ inside }: RunRecord, copies: EntryCopies | undefined): FindingPeriod | undefined {
+  const wrong = inside?.events.filter(({ wrong, kind }) => wrong && kind !== 'operation') ?? []
+  const loss = copies && { timeNs: copies.loss.timeNs, nodes: [copies.loss.node] }
+  const event = loss ?? wrong.find(({ sentence }) => sentence === inside?.gist) ?? wrong[0]
+  return event && { fromNs: event.timeNs, toNs: event.timeNs, nodes: event.nodes }
+}
 
 /** `sinceNs` is the time of other evidence for the anomaly, which may precede its `witness`. */
 export function periodOfAnomaly(
-  record: RunRecord,
-  { name, sentence }: Anomaly,
+  { inside, terms, durationNs }: RunRecord,
+  { name }: Anomaly,
   witness: readonly OperationView[],
-  sinceNs: number | undefined,
+  sinceNs = Infinity,
 ): FindingPeriod {
-  const { inside, terms, durationNs } = record
   if (witness.length === 0) {
-    const event = inside?.events.find((each) => each.wrong && each.sentence.includes(sentence))
-    const timeNs = event?.timeNs ?? inside?.violationNs ?? rivalClaims(terms)?.[1].fromNs
-    const isTimed = timeNs !== undefined && timeNs < durationNs
-    return isTimed ? { fromNs: timeNs, toNs: timeNs, nodes: event?.nodes ?? [] } : { fromNs: 0, toNs: durationNs }
+    const timeNs = inside?.violationNs ?? rivalClaims(terms)?.[1].fromNs ?? durationNs
+    return { fromNs: timeNs < durationNs ? Math.min(sinceNs, timeNs) : 0, toNs: timeNs }
   }
   // A write that is its own witness may have been lost at any later time.
   const isOpen = isLoss(name) && witness.length === 1
   return {
-    fromNs: Math.min(sinceNs ?? Infinity, ...witness.map(({ startNs }) => startNs)),
+    fromNs: Math.min(sinceNs, ...witness.map(({ startNs }) => startNs)),
     toNs: isOpen ? durationNs : Math.max(...witness.map(({ startNs, endNs }) => endNs ?? startNs)),
     nodes: witness.flatMap(({ node }) => node ?? []),
   }

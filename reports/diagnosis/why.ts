@@ -3,7 +3,7 @@ import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import { spelledOut } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
-import { givenSettingsSentences, NO_CAUSE, suspectsText } from './circumstances.ts'
+import { givenSettingsSentences, NO_CAUSE, type SuspectsText, suspectsText } from './circumstances.ts'
 import { downSentences } from './dropped-data.ts'
 import { crashSentences, monitorSentences } from './evidence-sentences.ts'
 import { periodOfDoubt } from './finding-period.ts'
@@ -12,8 +12,7 @@ import type { FindingPeriod } from './suspect-faults.ts'
 
 export type Grounds = {
   readonly period: FindingPeriod
-  /** The sentences on the faults that may have mattered. */
-  readonly faults: readonly string[]
+  readonly suspects: SuspectsText
   readonly evidence: readonly string[]
   readonly promises: readonly string[]
 }
@@ -21,20 +20,20 @@ export type Grounds = {
 export function whyOfAnomaly(
   record: RunRecord,
   lead: Anomaly,
-  { period, faults, evidence, promises }: Grounds,
+  { period, suspects, evidence, promises }: Grounds,
 ): string {
   const { scenario, inside } = record
   // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
   const isAllowed = promises.length > defectSentences(scenario).length
   const isExplained = evidence.length > 0 || isAllowed || lead.cause !== undefined
   const prelude = inside?.prelude?.map(spelledOut) ?? []
-  const observed = [...prelude, ...faults]
+  const observed = [...prelude, ...suspects.sentences]
   // For a user's own configuration, the sentence about the settings comes first, because the user can act on it.
   const isOwn = (scenario.configuration ?? scenario.attached) !== undefined
   const sentences = [
     ...(lead.cause === undefined ? [] : [lead.cause]),
     ...(isOwn ? promises : []),
-    ...(isExplained ? faults : observed.length > 0 ? [NO_CAUSE, ...observed] : []),
+    ...(isExplained ? suspects.sentences : observed.length + suspects.rest.length > 0 ? [NO_CAUSE, ...observed] : []),
     ...downSentences(record, lead.name),
     ...(isBeforeFaults(record, period) ? ['This case happened before the first fault.'] : []),
     ...evidence,
@@ -42,6 +41,7 @@ export function whyOfAnomaly(
     ...(evidence.length === 0 && lead.ops.length > 0 && !lead.whiteBox ? monitorSentences(record) : []),
     ...crashSentences(record, lead),
     ...(isOwn ? [] : promises),
+    ...suspects.rest,
   ]
   return [...sentences, ...givenSettingsSentences(record, sentences)].join(' ')
 }
@@ -49,7 +49,8 @@ export function whyOfAnomaly(
 /** Returns what came before a finding that leaves the verdict unknown. The text is empty if the run had no fault and no setting. */
 export function whyOfDoubt(record: RunRecord, finding: Doubt): string {
   const period = periodOfDoubt(record, finding)
-  const { sentences } = suspectsText(record, period)
+  const suspects = suspectsText(record, period)
+  const sentences = [...suspects.sentences, ...suspects.rest]
   return [
     ...(sentences.length === 0 ? [] : [NO_CAUSE, ...sentences]),
     ...(isBeforeFaults(record, period) ? ['This happened before the first fault.'] : []),

@@ -127,7 +127,7 @@ describe('durable-commits', () => {
       history,
     )
     expect(what).toContain('T0 appended 7 to key 1')
-    expect(why).not.toContain('isolation')
+    expect(why).not.toContain('promise')
   })
 
   it('does not judge a run without a closing phase', () => {

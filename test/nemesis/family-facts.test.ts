@@ -12,10 +12,9 @@ import type { FaultSummary, RunRecord } from '../../harness/core/results/record.
 import { FaultFiles } from '../../harness/plugins/load-nemeses.ts'
 import { lacking } from '../../harness/scenario/possible-families.ts'
 import { BUILT_IN_FAMILIES, faultFamily, PLAN_FAMILIES } from '../../nemesis/index.ts'
-import { explainingFaults } from '../../reports/diagnosis/explaining-faults.ts'
 import { faultSentence } from '../../reports/diagnosis/fault-sentence.ts'
+import { suspectFaults } from '../../reports/diagnosis/suspect-faults.ts'
 import { faultViews } from '../../reports/fault-view.ts'
-import type { OperationView } from '../../reports/operation-view.ts'
 import { etcd } from '../../systems/etcd/system.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
@@ -24,7 +23,7 @@ import { ROOT } from '../support/source-files.ts'
 function recordOf(types: readonly string[], nodes: readonly string[], own = []): RunRecord {
   const phases = { applied: 1e9, verified: 1e9, healed: 2e9 }
   const faults = types.map((type, fault): FaultSummary => ({ fault, type, target: 'one', nodes, phases, detail: null }))
-  return { faults, scenario: {}, declared: declaredBy({ own }, { settings: {} }) } as unknown as RunRecord
+  return { faults, scenario: { nodes: 3 }, declared: declaredBy({ own }, { settings: {} }) } as unknown as RunRecord
 }
 
 function sentencesOf(record: RunRecord): readonly string[] {
@@ -32,8 +31,7 @@ function sentencesOf(record: RunRecord): readonly string[] {
 }
 
 function blamed(record: RunRecord): readonly string[] {
-  const witness = [{ f: 'read', startNs: 1.2e9, endNs: 1.3e9 }] as unknown as OperationView[]
-  return explainingFaults(record, faultViews(record), witness, undefined, undefined).map(({ summary }) => summary.type)
+  return suspectFaults(record, { fromNs: 1.2e9, toNs: 1.3e9 }).map(({ summary }) => summary.type)
 }
 
 /**
@@ -70,9 +68,9 @@ describe('the sentence about a fault in a report', () => {
 })
 
 describe('the effects of a user’s family', () => {
-  it('keep a fault that only slows nodes from being blamed while another fault fits', async () => {
-    expect(blamed(recordOf(['kill', 'mine'], ['n1'], await loadMine({})))).toEqual(['kill', 'mine'])
-    expect(blamed(recordOf(['kill', 'mine'], ['n1'], await loadMine({ effects: ['slows'] })))).toEqual(['kill'])
+  it('put a fault that only slows nodes after the others that may have mattered', async () => {
+    expect(blamed(recordOf(['mine', 'kill'], ['n1'], await loadMine({})))).toEqual(['mine', 'kill'])
+    expect(blamed(recordOf(['mine', 'kill'], ['n1'], await loadMine({ effects: ['slows'] })))).toEqual(['kill', 'mine'])
   })
 
   it('are rejected when the file is loaded if one is misspelt', async () => {

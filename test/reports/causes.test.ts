@@ -21,11 +21,8 @@ describe('a compaction of the revision that a watch missed', () => {
     watchCause({}, historyOf(events), { name: 'missing-event', ops: [events.indexOf(watch)], watch: { rows } })
   const sentences = [expect.stringContaining('asked for a compaction at revision 8')]
 
-  it('takes the place of the faults if it was done before the stream began', () => {
-    expect(causeOf(compact, compacted, watch, watched)).toEqual({ sentences, faults: [] })
-  })
-
-  it('leaves the faults in the report if it may not have happened by then', () => {
+  it('is named if it began before the stream, whatever its outcome', () => {
+    expect(causeOf(compact, compacted, watch, watched)).toEqual({ sentences })
     expect(causeOf(compact, unknown, watch, watched)).toEqual({ sentences })
     expect(causeOf(compact, watch, compacted, watched)).toEqual({ sentences })
   })

@@ -71,7 +71,7 @@ describe('the confirmation rows of an invalid run', () => {
   })
 
   it('appear in the text and HTML reports, and replace the hint about --confirm on the terminal', () => {
-    const options = { colour: false, bundlePath: 'runs/x.tar.gz' }
+    const options = { colour: false, bundlePath: 'runs/x.tar.gz', verbose: true }
     const before = textReport(RECORD, RUN.history, options)
     expect(before).toContain('--confirm 3')
     const confirmation = { twin: [opinion({ op: 7 })], reruns: [rerun({})] }

@@ -42,9 +42,9 @@ describe('the explanation of the cause in a report', () => {
     expect(why('serializable')).not.toContain('replicated')
   })
 
-  it('picks the fault that stopped a node out of hundreds, if the node lost its vote in the restart', async () => {
+  it('describes the fault on a node out of hundreds, if the node lost its vote in a restart', async () => {
     expect(await whyOf('explore --standard --bug forget-vote-on-restart --first-seed 2 --seeds 1 --workers 1')).toMatch(
-      /^The disk of [^.]*n4[^A]* s\. n4 restarted without its vote/,
+      /The disk of n4 was faulty from \S+ s to \S+ s\. n4 restarted without its vote/,
     )
   })
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { historyFrom } from '../../harness/vitest/given-ops.ts'
 import { backlogOf } from '../../reports/backlog.ts'
 import { crashPointCause } from '../../reports/crash-points.ts'
-import { patternGuess } from '../../reports/diagnosis/event-patterns.ts'
+import { lostEventCause } from '../../reports/eventbridge.ts'
 import { backlogFigure } from '../../reports/html/effects.ts'
 import { htmlReport } from '../../reports/html/page.ts'
 import { partitionPictures } from '../../reports/html/partition-picture.ts'
@@ -73,32 +73,16 @@ describe('the backlog', () => {
   })
 })
 
-describe('the guess at the cause', () => {
-  const kill = (node) => ({ type: 'kill', nodes: [node], phases: { applied: 1 } })
-  it.each([
-    ['lost-input', { killed: 'orders' }, /^Dual write.*\nOr: No publisher confirms.*$/],
-    ['lost-input', { killed: 'broker' }, /^No publisher confirms.*\nOr: Not durable.*$/],
-    ['lost-input', { killed: 'billing' }, /^Acknowledgement before commit.*unacknowledged events again/],
-    ['lost-input', { faults: [kill('n2')] }, /^Acknowledgement before commit/],
-    ['lost-input', { faults: [kill('n1'), kill('n2')] }, /^Dual write.*\nOr: Acknowledgement/s],
-    ['duplicate-effect', {}, /^No idempotence/],
-  ])('fits %s after %j', (anomaly, given, expected) => {
-    expect(patternGuess(shopRun(anomaly, given).record)).toMatch(expected)
-  })
-
-  it.each([
-    ['nothing was killed', 'lost-input', {}],
-    ['inputs were also lost between the points', 'lost-input', { killed: 'orders', outside: [2] }],
-    ['the anomaly fits no pattern', 'refused-effect', { killed: 'orders' }],
-  ])('is left out if %s', (_, anomaly, given) => {
-    expect(patternGuess(shopRun(anomaly, given).record)).toBeUndefined()
-  })
-
-  it('is marked as a guess in the terminal and on the page', () => {
-    const { record, history } = shopRun('lost-input', { killed: 'orders' })
-    expect(textReport(record, history, { colour: false })).toMatch(/a guess +Dual write/)
-    expect(htmlReport(record, history)).toContain('<dt>A guess</dt><dd>Dual write')
-  })
+describe('the explanation of a lost or duplicated input', () => {
+  it.each(['lost-input', 'duplicate-effect'])(
+    'names the point of a %s, and guesses at no mistake in the code',
+    (anomaly) => {
+      const { record, history } = shopRun(anomaly, { killed: 'orders' })
+      const text = textReport(record, history, { colour: false })
+      expect(text).toMatch(/why +.*orders/)
+      expect(text).not.toMatch(/guess|Dual write|idempotence/)
+    },
+  )
 })
 
 describe('a loss at a crash point beside the stand-in for EventBridge', () => {
@@ -107,18 +91,18 @@ describe('a loss at a crash point beside the stand-in for EventBridge', () => {
     eventBridge: { counts: { accepted: 2, delivered: 1, ...counts }, ...more },
   })
 
-  it('comes with a caveat and without a guess only if the stand-in acted', () => {
-    const said = (record) => [crashPointCause(record, []).sentences.join(' '), patternGuess(record)]
-    expect(said(run({ dropped: 1 }))).toEqual([expect.stringMatching(/stand-in.*may not be the cause/), undefined])
-    expect(said(run({}))).toEqual([expect.not.stringContaining('stand-in'), expect.stringMatching(/^Dual write/)])
+  it('comes with a caveat only if the stand-in acted', () => {
+    const said = (record) => crashPointCause(record, []).sentences.join(' ')
+    expect(said(run({ dropped: 1 }))).toMatch(/stand-in.*may not be the cause/)
+    expect(said(run({}))).not.toContain('stand-in')
   })
 
   it.each([
-    ['failed-entry', /^Ignored failure.*FailedEntryCount/],
-    ['dropped', /^No dead-letter queue/],
-    ['dead-lettered', /^Unhandled dead letter/],
+    ['failed-entry', /failed in an answer with status 200/],
+    ['dropped', /and dropped the event/],
+    ['dead-lettered', /into the dead-letter queue/],
   ])('is put down to the fate %s of its event', (fate, expected) => {
-    expect(patternGuess(run({ [fate]: 1 }, { fateOfFirstLost: fate }))).toMatch(expected)
+    expect(lostEventCause(run({ [fate]: 1 }, { fateOfFirstLost: fate }), 'lost-input').why).toMatch(expected)
   })
 })
 
@@ -129,7 +113,6 @@ describe('a run with crash points', () => {
     const text = textReport(record, history, { colour: false }).replaceAll(/\s+/g, ' ')
     expect(text).toContain('`orders` could not reach `broker`, and no service was killed')
     expect(servicesPicture(record).text).not.toMatch(/killed|class="strong"/)
-    expect(patternGuess(record)).toBeUndefined()
   })
 
   it('keeps its sentences whole beside long paths', () => {

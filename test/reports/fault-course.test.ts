@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import { outageFields } from '../../harness/run/judge/availability.ts'
 import { summarize } from '../../harness/run/judge/summary.ts'
-import { explainingFaults } from '../../reports/diagnosis/explaining-faults.ts'
 import { faultSentence } from '../../reports/diagnosis/fault-sentence.ts'
+import { suspectFaults } from '../../reports/diagnosis/suspect-faults.ts'
 import { begunFaults, faultViews } from '../../reports/fault-view.ts'
 import { SECOND } from '../support/sample-history.ts'
 import { planFault, planStep } from '../support/sample-plans.ts'
@@ -47,8 +47,8 @@ describe('a fault whose steps take time', () => {
     ])
   })
 
-  it('is blamed for what happened before its last step', () => {
-    const blamed = explainingFaults(record, views, [{ f: 'read', startNs: 3 * SECOND, endNs: 4 * SECOND }])
+  it('may have mattered for what happened before its last step', () => {
+    const blamed = suspectFaults({ ...record, scenario }, { fromNs: 3 * SECOND, toNs: 4 * SECOND })
     expect(blamed.map((fault) => faultSentence(fault, { scenario }))).toEqual([
       "The fault 'flap' hit n1 and n2 from 2.000 s to 8.000 s.",
     ])

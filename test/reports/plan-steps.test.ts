@@ -100,10 +100,20 @@ describe('the pointers to plan.yaml and to ordeal shrink', () => {
 
   it('are in every report of an invalid run', () => {
     const planPath = 'runs/a b/plan.yaml'
-    const verbose = terminal(invalidRun(), { planPath, verbose: true })
-    for (const text of [...written(invalidRun(), true), terminal(invalidRun(), { planPath }), verbose])
-      expect(text).toMatch(/plan\.yaml.*ordeal shrink/s)
-    expect(verbose).toContain("ordeal shrink 'runs/a b'")
+    const paths = { planPath, reportPath: 'runs/a b/report.html' }
+    const texts = [false, true].map((verbose) => terminal(invalidRun(), { ...paths, verbose }))
+    for (const text of [...written(invalidRun(), true), texts[1]]) expect(text).toContain('plan.yaml')
+    for (const text of written(invalidRun(), true)) expect(text).toMatch(/ordeal shrink (\/|FOLDER|\.)/)
+    for (const text of texts) expect(text).toContain("ordeal shrink 'runs/a b'\n")
+  })
+
+  it('do not offer to shrink a run whose damage came before the first fault', () => {
+    const { record, history } = invalidRun()
+    const late = record.faults.map((fault) => ({ ...fault, phases: { planned: 99e9, applied: 99e9, verified: 99e9 } }))
+    const run = { record: { ...record, faults: late }, history }
+    const text = terminal(run, { planPath: 'a/plan.yaml', reportPath: 'a/report.html', verbose: true })
+    expect(text).toContain('before the first fault')
+    for (const each of [...written(run, true), text]) expect(each).not.toContain('ordeal shrink')
   })
 
   it('do not offer to shrink a valid run', () => {

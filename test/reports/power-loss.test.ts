@@ -56,12 +56,12 @@ describe('the explanation of a loss after a power loss', () => {
     expect(whyOf([fault(1, type, ['n2'], -2, parameters), POWER], SAME)).toContain(`n3 ${verb} the last 41 kB`)
   })
 
-  it('takes the first power loss of a majority after the operation, and none from before it', () => {
+  it('describes the first power loss after the operation, and names the others', () => {
     const faults = [fault(1, 'power', ALL, -1), fault(2, 'power', ['n1'], 0.1), POWER, fault(3, 'power', ALL, 0.4)]
     const others = [1, 3].flatMap((number) => losses(number, [file(7)], [file(7)], [file(7)]))
     const why = whyOf(faults, [...others, ...losses(2, [file(7)]), ...SAME])
-    expect([why.includes('41 kB'), why.includes('7 B')]).toEqual([true, false])
-    expect(whyOf(faults.slice(0, 1), others) ?? '').not.toContain('synced')
+    expect(why).toContain('41 kB')
+    expect(why).toContain('Other faults may have mattered too: power')
   })
 
   it('says nothing about a power loss that was not confirmed, or that flapped', () => {

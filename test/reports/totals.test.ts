@@ -185,7 +185,7 @@ describe('the first screen', () => {
 
   it('does not explain a duplicate by a promise about losses', () => {
     const twice = logRun('final;1 seek 0-4 1 2 3 3')
-    expect(JSON.stringify(diagnosisOf(twice.record, twice.history))).not.toContain('acks=')
+    expect(JSON.stringify(diagnosisOf(twice.record, twice.history))).not.toContain('promise')
   })
 
   it('shows an old value only from its write until the next write began', () => {

@@ -51,7 +51,7 @@ describe('a producer on a log', () => {
   })
 
   it.each([
-    ['This points to the producer', [send(2), control(1), send(3), control(9), ...wholeLog([1, 9])]],
+    ['The broker kept all', [send(2), control(1), send(3), control(9), ...wholeLog([1, 9])]],
     ['may be at fault', [control(1), send(2), send(3), control(9), ...wholeLog([1, 9])]],
     ['may be at fault', [send(2), control(1), send(3), send(4), control(9), ...wholeLog([1, 3, 9])]],
     ['The broker or its settings are at fault', [control(1), send(2), control(9), ...wholeLog([9])]],

@@ -112,7 +112,7 @@ describe('the verbose report on a terminal', () => {
   it.each([...RUNS, ['large', () => largeRun(20_000)] as const])('has a bounded length for the %s run', (name, run) => {
     const { record, history } = run()
     expect(textReport(record, history, PLAIN).trimEnd().split('\n').length).toBeLessThanOrEqual(
-      name === 'hostile' ? 90 : 33,
+      name === 'hostile' ? 90 : 36,
     )
   })
 
@@ -131,12 +131,11 @@ describe('the verbose report on a terminal', () => {
     expect(places).toEqual([...places].sort((a, b) => a - b))
   })
 
-  it('names the fault on the node that gave the wrong answer, and not the faults on other nodes', () => {
+  it('names every fault between the write and the read that missed it', () => {
     const { record, history } = invalidRun()
     const text = textReport(record, history, PLAIN).replaceAll(/\s+/g, ' ')
     const [, why = ''] = /why (.*?) Witness/.exec(text) ?? []
-    expect(why).toContain('A partition separated n4 from the rest from 52.050 s to 57.000 s.')
-    expect(why).not.toContain('kill')
+    for (const time of ['6.050', '14.050', '29.550', '33.050', '45.050', '52.050']) expect(why).toContain(`${time} s`)
   })
 
   it('shortens the replay command to the folder of the stored run, if that is known', () => {

@@ -56,6 +56,9 @@ function faultsOf(ops) {
       type: applied.f,
       nodes,
       parameters: planned.value.detail,
+      isConfirmed:
+        phases.some(({ value }) => value.phase === 'verified') &&
+        phases.every(({ value }) => value.phase !== 'impugned'),
       from: (detail?.beganNs ?? applied.time) / 1e9,
       to: healed.time / 1e9,
     }

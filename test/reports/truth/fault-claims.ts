@@ -1,7 +1,7 @@
 /** Checks the sentences about faults against the history, and against what the nodes and the network really did. */
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
-import { claim, isSameSet } from './grammar.ts'
+import { claim, isSameSet, timesIn } from './grammar.ts'
 
 const PARTITIONS = ['partition', 'one-way', 'halves', 'bridge', 'majorities-ring', 'minority-third']
 
@@ -36,6 +36,19 @@ const lasting =
   (...types) =>
   (run, nodes, from, to) =>
     faultOf(run, types, from, to, nodes)
+
+const MAY_LAST = /^(power|disk|lying-disk|bit-flip|clock-jump|wall-)/
+
+/** An item is either 'kill leader (n1) at 3.000 s' or 'kill 5 times from 3.000 s to 9.000 s'. */
+function isListed({ faults }, item) {
+  const [first, last] = timesIn(item)
+  const same = faults.filter(({ type }) => item.startsWith(`${type} `))
+  const nodes = item.match(/n\d+/g) ?? []
+  if (last === undefined) return same.some((fault) => first.is(fault.from) && isSameSet(nodes, fault.nodes))
+  const number = Number(/(\d+) times/.exec(item)[1])
+  const within = same.filter(({ from }) => first.from <= from && from <= last.to)
+  return number <= within.length && [first, last].every((time) => within.some(({ from }) => time.is(from)))
+}
 
 export const FAULT_CLAIMS = [
   claim('From {time} to {time}, a partition cut off every node from all others', (run, from, to) =>
@@ -93,8 +106,28 @@ export const FAULT_CLAIMS = [
     const led = run.trace.at(from.from).some(({ node, role }) => node === nodes[0] && role === 'leader')
     return faultOf(run, [type], from, to, nodes) && (leader === '' || led)
   }),
-  claim('This case happened before the first fault', ({ faults, operations, lead }) => {
+  claim('When that ended, the clock went back by up to {time}', ({ faults }, by) =>
+    faults.some(({ type, parameters: { offsetMs = 0, ratePpm = 0 }, from, to }) => {
+      const seconds = offsetMs / 1e3 + (ratePpm / 1e6) * (to - from)
+      return type.startsWith('wall-') && by.is(Math.abs(seconds))
+    }),
+  ),
+  claim('No measurement confirmed that fault', ({ faults }) => faults.some(({ isConfirmed }) => !isConfirmed)),
+  claim('Other faults may have mattered too: {text}', (run, list) =>
+    list.split('; ').every((item) => isListed(run, item)),
+  ),
+  claim('{int} earlier {fault|faults} had ended by {time}', ({ faults }, number, _, time) => {
+    const ended = faults.filter(({ to }) => to <= time.to)
+    // The others had an effect that lasts, and are listed among the faults that may have mattered.
+    const brief = ended.filter(({ type }) => !MAY_LAST.test(type))
+    return ended.some(({ to }) => time.is(to)) && brief.length <= number && number <= ended.length
+  }),
+  claim('The run was given {text}', ({ settings }, list) =>
+    list.split(/, | and /).every((each) => Object.entries(settings).some((pair) => pair.join('=') === each)),
+  ),
+  claim('This case happened before the first fault', ({ faults, operations, lead, violation }) => {
     const witness = operations.filter(({ call }) => lead.ops.includes(call))
+    if (witness.length === 0) return faults.every(({ from }) => violation < from)
     return witness.every(({ start, end, outcome }) =>
       faults.every(({ from }) => (outcome === 'info' ? start : end) < from),
     )
