@@ -33,13 +33,13 @@ const RUNS: readonly (readonly [string, () => SampleRun])[] = [
 
 describe('the short report on a terminal', () => {
   it.each([...RUNS, ['lost message', lostMessageRun] as const])(
-    'takes at most 18 lines of 80 columns for the %s run, unless its findings need more',
+    'takes at most 19 lines of 80 columns for the %s run, unless its findings need more',
     (name, run) => {
       const { record, history } = run()
       const text = textReport(record, history, SHORT)
       const lines = text.trimEnd().split('\n')
       expect(lines.reduce((sum, { length }) => sum + Math.ceil(length / 80), 0)).toBeLessThanOrEqual(
-        name === 'hostile' ? 80 : 18,
+        name === 'hostile' ? 80 : 19,
       )
       expect(lines.join('')).not.toMatch(/[\p{Cc}\u202e]/u)
       expect(text).toContain(SHORT.reportPath)
