@@ -160,7 +160,7 @@ function mayBeClientStart(record: RunRecord, outage: Outage): boolean {
   )
 }
 
-function suspensionNotes({ scenario: { maxOutageMs }, conditions, durationNs }: RunRecord): readonly string[] {
+export function suspensionNotes({ scenario: { maxOutageMs }, conditions, durationNs }: RunRecord): readonly string[] {
   const suspendedNs = (conditions?.majorities ?? []).reduce(
     (sum, { timeNs, nodes }, i, all) => (nodes.length > 0 ? sum : sum + (all[i + 1]?.timeNs ?? durationNs) - timeNs),
     0,

@@ -31,7 +31,7 @@ export function plansText(record: RunRecord): string | undefined {
   return names.length === 0 ? undefined : `${names.length === 1 ? 'plan' : 'plans'} ${listed(names)}`
 }
 
-/** Returns true if a step did not happen as its plan says. */
+/** Returns true if a step did not happen as its plan says, or if a plan tested nothing. */
 export function isPlanInDoubt({ results }: RunRecord): boolean {
   return results.some(({ checker, verdict }) => checker === PLAN_CHECKER && verdict === 'unknown')
 }

@@ -77,6 +77,8 @@ export type Task<Result = void> = Generator<Ask, Result, Answer>
 /** Executes tasks side by side, on containers or in the simulator. An error in a task ends the run. */
 export interface Host {
   readonly nodes: readonly string[]
+  /** If true, the time of `nowNs` is simulated, and the code of plans and scripts sees it on the global clocks too. */
+  readonly isSimulated?: boolean
   /** The interval at which the cluster is polled for its leader while a task waits for a new one. */
   readonly leaderPollNs: number
   /** Subscribes to the cluster's events. It is absent if the cluster reports no events. */

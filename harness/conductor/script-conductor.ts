@@ -10,6 +10,7 @@ import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts
 import { EnvironmentError, invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
+import { withClocksAt } from '../core/plan/simulated-clocks.ts'
 import { failedAssertion, scenarioThrew } from '../core/plan/users-error.ts'
 import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
@@ -109,7 +110,7 @@ export class ScriptConductor {
 
   #resume(script: Script, answer: ScriptAnswer): ReturnType<Script['next']> {
     try {
-      return script.next(answer)
+      return withClocksAt(this.host.isSimulated ? answer.timeNs : undefined, () => script.next(answer))
     } catch (error) {
       if (error instanceof NotReached) throw error
       const assertion = failedAssertion(error, answer.timeNs)

@@ -33,6 +33,7 @@ export type Performed = (step: PortStep, beganNs: number, doneNs: number) => voi
 
 export class SimHost implements Host {
   readonly nodes: readonly string[]
+  readonly isSimulated = true
   readonly leaderPollNs: number = LEADER_POLL_NS
   readonly watch: Host['watch']
   readonly #cluster: HostedCluster

@@ -69,6 +69,7 @@ export function plan(
   return {
     ...readPlan(json, name, vocabulary, () => place),
     ...(uses.length > 0 && { uses }),
+    ...(place && { definedAt: place }),
     families,
     ...{ [MARK]: true },
   }

@@ -14,4 +14,6 @@ export type Rehearsal = {
   readonly isEndless: boolean
   /** For each assertion that failed on the imaginary cluster, the user's lines that led to it. The steps after it were not rehearsed. */
   readonly cutShortAt?: readonly (readonly FileLine[])[]
+  /** A warning that names the step at which a rehearsal with `needsMajority` ended, because no leader could come. */
+  readonly leaderless?: string
 }

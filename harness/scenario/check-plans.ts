@@ -31,6 +31,7 @@ import { withAimedDrawn } from './aimed-nemesis.ts'
 import { checkCrashPoints } from './check-crash-points.ts'
 import { noteMishaps } from './mishap-steps.ts'
 import type { Parts, ResolvedScenario } from './parts.ts'
+import { withCodeRead } from './plan-code.ts'
 import { whyNotInjected } from './possible-families.ts'
 import { unrehearsedFamilies, unrehearsedTriggers } from './unrehearsed-steps.ts'
 
@@ -62,7 +63,7 @@ export function leaderFactsIn(run: ResolvedScenario): ReturnType<typeof leaderFa
 /** Returns true if the fault plans need a known leader, which shows in their dry run failing without one. */
 export function plansNeedLeader(run: ResolvedScenario, plans: readonly FaultPlan[]): boolean {
   try {
-    rehearsePlans(run, plans, false)
+    rehearsePlans(run, plans, { mayInfer: false })
     return false
   } catch (error) {
     if (error instanceof UsageError) return true
@@ -77,12 +78,12 @@ export function plansNeedLeader(run: ResolvedScenario, plans: readonly FaultPlan
 export function rehearsePlans(
   run: ResolvedScenario,
   given: readonly FaultPlan[],
-  mayInfer = infersLeader(run.system, run.scenario),
+  { mayInfer = infersLeader(run.system, run.scenario), needsMajority = false } = {},
 ): Rehearsed {
   if (given.length === 0) return NO_PLANS
   const { scenario, system, families, refusals } = run
   const { hasLeader } = leaderFactsIn(run)
-  const plans = withAimedDrawn(run, given, hasLeader)
+  const plans = withAimedDrawn(run, given, hasLeader).map(withCodeRead)
   checkCrashPoints(scenario, system, plans)
   const found = new Map<string, FaultFamily>()
   const family = (type: string) => {
@@ -108,7 +109,7 @@ export function rehearsePlans(
     reportsSync: (system.runtime === 'sim' ? system.raft : (system.inSync ?? system.status)) !== undefined,
     seed,
   }
-  const rehearsal = rehearse(plans, { ...setting, family: tried })
+  const rehearsal = rehearse(plans, { ...setting, family: tried, needsMajority })
   for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, run)
   const unrehearsed = unrehearsedFamilies(rehearsal, plans).filter((type) => isPossible(type, family))
   return {

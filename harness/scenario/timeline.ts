@@ -1,18 +1,19 @@
+import { idlePlans, NO_FAULT_HINT } from '../conductor/plan/step-log.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
+import { HarnessError } from '../core/errors.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import type { RiskWarnings } from '../core/results/risks.ts'
 import type { StepRecord } from '../core/results/step-record.ts'
 import { riskWarnings } from '../core/risk-warnings.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { rehearsePlans } from './check-plans.ts'
+import { type Rehearsed, rehearsePlans } from './check-plans.ts'
 import { drawSchedule } from './check-scenario.ts'
 import { possiblePart, requirePossible } from './possible-families.ts'
 import type { PreparedRun } from './prepare-run.ts'
-
-/** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
 import { unrehearsedWarnings } from './unrehearsed-steps.ts'
 
+/** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
 export type DryStep = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
   readonly atNs: number
   readonly plan?: string
@@ -32,7 +33,10 @@ export function timelineOf(run: PreparedRun): DryRun {
   const { scenario, faultPlans = [], schedule } = run
   const { families, leftOut } = requirePossible(scenario, run.system, run.families)
   const random = schedule === undefined ? drawSchedule(run, families) : possiblePart(schedule, families)
-  const { steps, isEndless, families: ofPlans, cutShortAt = [] } = rehearsePlans(run, faultPlans)
+  const rehearsed = rehearsePlans(run, faultPlans)
+  const { isEndless, families: ofPlans, cutShortAt = [] } = rehearsed
+  const { steps, leaderless } = leaderlessRehearsal(run) ?? rehearsed
+  const idle = cutShortAt.length > 0 ? [] : idlePlans(rehearsed.plans, rehearsed.steps)
   const injected = [...ofPlans, ...random.map(({ fault }) => fault)].map(({ type }) => type)
   const planned = steps.map(({ plannedNs, did, text, nodes, plan, place }) => ({
     atNs: plannedNs,
@@ -45,8 +49,31 @@ export function timelineOf(run: PreparedRun): DryRun {
     timeline: timeline.sort((a, b) => a.atNs - b.atNs),
     isEndless,
     leftOut: [...leftOut, ...(run.leftOut ?? [])],
-    warnings: [...overdueWarnings(steps, true), ...unrehearsedWarnings({ cutShortAt })],
+    warnings: [
+      ...(leaderless === undefined ? [] : [leaderless]),
+      ...idle.map(
+        (name) =>
+          `The plan '${name}' injects no fault here, and asserts nothing. Such a run is unknown. ${NO_FAULT_HINT}.`,
+      ),
+      ...overdueWarnings(steps, true),
+      ...unrehearsedWarnings({ cutShortAt }),
+    ],
     ...riskWarnings(scenario, declaredBy(run, scenario), injected),
+  }
+}
+
+/**
+ * Returns a rehearsal in which a step waited in vain for a leader, if the plans have one. The usual rehearsal must elect at once, because it
+ * sets the length of a run, and not every system needs a majority.
+ */
+function leaderlessRehearsal(run: PreparedRun): Rehearsed | undefined {
+  try {
+    const rehearsed = rehearsePlans(run, run.faultPlans ?? [], { needsMajority: true })
+    return rehearsed.leaderless === undefined ? undefined : rehearsed
+  } catch (error) {
+    // A wait for a majority can make a later step late, which only the run can decide.
+    if (error instanceof HarnessError) return undefined
+    throw error
   }
 }
 

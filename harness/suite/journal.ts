@@ -117,6 +117,7 @@ export const figuresSchema = v.object({
   lackedMajority: v.exactOptional(v.literal(true)),
   longOutageMs: v.exactOptional(v.number()),
   warning: v.exactOptional(v.string()),
+  untestedLimit: v.exactOptional(v.string()),
   notChecked: v.exactOptional(v.array(v.string())),
   risks: v.exactOptional(v.array(v.string())),
   crashes: v.exactOptional(v.array(v.object({ name: v.string(), text: v.string() }))),

@@ -2,7 +2,7 @@
 
 import { crashesOf, crashText, type WithCrashes } from '../../reports/crash-sentences.ts'
 import { outageChartOf } from '../../reports/html/outage-chart.ts'
-import { outageFaultsText, outageLine, sharedOutages } from '../../reports/outage-sentences.ts'
+import { outageFaultsText, outageLine, sharedOutages, suspensionNotes } from '../../reports/outage-sentences.ts'
 import { riskLines } from '../../reports/risk-sentences.ts'
 import { damagesOf } from '../../reports/total-sentences.ts'
 import { boundsText, LONG_OUTAGE, requestText } from '../core/outages/outage.ts'
@@ -12,6 +12,7 @@ import { totalsOf } from '../core/results/totals.ts'
 
 export function figuresOfRun(record: RunRecord): RunFigures {
   const [[longest], line, chart] = [sharedOutages(record), outageLine(record), outageChartOf(record)]
+  const [untestedLimit] = suspensionNotes(record)
   const failovers = record.effort?.failovers
   const outage = longest && {
     leastNs: longest.leastNs,
@@ -26,6 +27,7 @@ export function figuresOfRun(record: RunRecord): RunFigures {
     ...(longest && record.conditions && 2 * (longest.majorityNs ?? 0) < longest.leastNs && { lackedMajority: true }),
     ...longOutageOf(record),
     ...(line?.isWarning && { warning: line.text }),
+    ...(untestedLimit && { untestedLimit }),
     ...(record.notChecked && { notChecked: record.notChecked }),
     ...((record.risks ?? record.riskTrials) && { risks: riskLines(record) }),
     ...crashFigures([record]),

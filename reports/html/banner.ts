@@ -6,7 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
-import type { RunRecord } from '../../harness/core/results/record.ts'
+import { PLAN_CHECKER, type RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { clientRows } from '../client-rows.ts'
@@ -195,6 +195,8 @@ function hasOnlyFaults({ verdict, scenario, counts }: RunRecord): boolean {
 
 function plainHeadline(record: RunRecord): string {
   if (hasOnlyFaults(record)) return 'The faults of this session'
+  const ofPlan = record.results.find(({ checker }) => checker === PLAN_CHECKER)?.doubts?.[0]
+  if (record.verdict === 'unknown' && ofPlan) return `Unknown: ${clipped(ofPlan.sentence, LONGEST_SENTENCE)}`
   return HEADLINE[record.verdict].replace(/^Valid/, (word) => word + withCrashes(record))
 }
 

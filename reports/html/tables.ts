@@ -49,7 +49,7 @@ export function results(record: RunRecord): Markup {
 
 function foundCell({ checker, verdict, reason, anomalies }: CheckResult): Content {
   if (checker === PLAN_CHECKER && verdict === 'unknown')
-    return html`not every step went as written; <a href="#verdict">the top of the page</a> says why`
+    return html`the plan did not test what it should; <a href="#verdict">the top of the page</a> says why`
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 12)
   const found =
     anomalies.length === 0 ? 'nothing' : `${counted(anomalies.length, 'anomaly', 'anomalies')}: ${names.join(', ')}`

@@ -4,7 +4,7 @@
  */
 import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
 import { attribute, caseLines, countAttributes, type JunitCase } from '../junit.ts'
-import { failureText, firstOf, secondsOf, seedLabel, suiteTitle, totalsOfRuns } from './rows.ts'
+import { failureText, firstOf, notCheckedLines, secondsOf, seedLabel, suiteTitle, totalsOfRuns } from './rows.ts'
 
 /** If a cell has more seeds than this, all seeds with the same result share one test case. */
 const SEEDS_LISTED = 100
@@ -63,7 +63,11 @@ function caseOf(name: string, runs: readonly TimedRun[]): JunitCase {
   const crashes = new Map(
     runs.flatMap(({ figures }) => figures?.crashes ?? []).map((crash) => [crash.name, crash.text]),
   )
-  const seeds = [totals, ...[...crashes].map(([crash, text]) => `Crashed: ${text} (${crash})`)].join('\n')
+  const seeds = [
+    totals,
+    ...[...crashes].map(([crash, text]) => `Crashed: ${text} (${crash})`),
+    ...notCheckedLines(runs).map((line) => `Not checked: ${line}`),
+  ].join('\n')
   if (failure === undefined) {
     const known = [...new Set(runs.flatMap(({ found = [] }) => found))]
     const text = known.length === 0 ? seeds : `${seeds}\nKnown: ${known.join(', ')}`

@@ -190,13 +190,23 @@ export function sentenceLists(
         .sort((a, b) => outageNsOf(b) - outageNsOf(a))
       return run === undefined ? [] : `${name}, seed ${run.seed}: ${run.figures?.warning}`
     }),
-    'Not checked': cells.flatMap(({ name, runs }) =>
-      [...new Set(runs.flatMap(({ figures }) => figures?.notChecked ?? []))].map((line) => `${name}: ${line}`),
-    ),
+    'Not checked': cells.flatMap(({ name, runs }) => notCheckedLines(runs).map((line) => `${name}: ${line}`)),
     Notes: notes,
   })
     .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) => ({ title, lines: firstOf(lines, most) }))
+}
+
+/** Says what these runs left unchecked. The time in which a limit on outages was not tested differs by seed, so one run stands for all. */
+export function notCheckedLines(runs: CellResult['runs']): readonly string[] {
+  const lines = [...new Set(runs.flatMap(({ figures }) => figures?.notChecked ?? []))]
+  const [shown, ...others] = runs
+    .filter(({ figures }) => figures?.untestedLimit !== undefined)
+    .sort((a, b) => outageNsOf(b) - outageNsOf(a))
+  if (shown === undefined) return lines
+  const more =
+    others.length === 0 ? '' : ` It was also not tested for a part of ${counted(others.length, 'other run')}.`
+  return [`With seed ${shown.seed}, ${shown.figures?.untestedLimit}.${more}`, ...lines]
 }
 
 /** Names each crash once, with the first run that has it. */

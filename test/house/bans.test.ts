@@ -23,6 +23,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/cli/',
       'harness/contracts/until.ts',
+      'harness/core/plan/simulated-clocks.ts', // This file replaces the clocks while a simulated plan runs.
       'harness/execute/',
       'harness/fixture/recorders/journal.ts',
       'harness/suite/run-suite.ts',

@@ -15,6 +15,7 @@ import { recordOf } from '../fault-steps.ts'
 import { faultOf, targetFor, targetNamed } from './fault-of-step.ts'
 import { type ActiveFault, isEnding, type PlanFaults } from './faults.ts'
 import { checkInstances } from './instances.ts'
+import { notingLostMajority } from './majority.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import {
   type ChoiceContext,
@@ -105,7 +106,7 @@ export function* choose(
   let firstNs: number | undefined
   for (;;) {
     if (!isOver()) yield { ask: 'turn' }
-    if (isOver()) throw runEnded(step)
+    if (isOver()) throw firstNs === undefined ? runEnded(step) : notingLostMajority(stage, runEnded(step))
     const askedNs = host.nowNs()
     firstNs ??= askedNs
     const leader = yield* askLeader(stage, choices, scope)
@@ -115,14 +116,12 @@ export function* choose(
     if (sides !== undefined && (!hasSides || new Set(sides.flat()).size > 1 || isUnknowable(stage, choices, scope)))
       return { sides, leader, waitedNs: askedNs - firstNs }
     const isTimeUp = host.nowNs() >= firstNs + withinNs
-    if (!needsLeader(choices, scope) || (stage.isRehearsal && isTimeUp))
+    if (!needsLeader(choices, scope) || (stage.isRehearsal && isTimeUp && leader !== undefined))
       throw new Missed(`'${actionText(step.action)}' needs more nodes than it can choose from`)
     if (isTimeUp) {
       const seen = leader === undefined ? 'no leader was known' : `${leader} led`
-      throw new Missed(
-        `'${actionText(step.action)}' found no such node within ${seconds(withinNs)}, when ${seen}`,
-        'Raise `within`, or change the steps before it.',
-      )
+      const message = `'${actionText(step.action)}' found no such node within ${seconds(withinNs)}, when ${seen}`
+      throw notingLostMajority(stage, new Missed(message, 'Raise `within`, or change the steps before it.'))
     }
     yield* bell.until(isOver, host.nowNs() + host.leaderPollNs)
   }

@@ -3,6 +3,7 @@ import { type NodeAction, WITHIN_NS } from '../../core/plan/step.ts'
 import { actionText } from '../../core/plan/text.ts'
 import type { Task } from '../ask.ts'
 import { choose, type Due, type Stage } from './actions.ts'
+import { notingLostMajority } from './majority.ts'
 import { Missed, Mistake, RunEnded } from './mistake.ts'
 import { seconds } from './step-log.ts'
 
@@ -22,11 +23,11 @@ export function* awaitNodes(stage: Stage, action: NodeAction, due: Due): Task<re
         throw new RunEnded(`the run ended during '${actionText(action)}'`, 'Give a longer `--time`, or none.')
       const why = (yield { ask: 'answers', node }).failure ?? (asksSync ? yield* whyBehind(node, goal) : undefined)
       if (why === undefined || stage.isRehearsal) break
-      if (host.nowNs() >= sinceNs + withinNs)
-        throw new Missed(
-          `'${actionText(action)}' gave up on ${node} after ${seconds(withinNs)}: ${why}`,
-          'Heal the faults on the node first, or raise `within`.',
-        )
+      if (host.nowNs() >= sinceNs + withinNs) {
+        const message = `'${actionText(action)}' gave up on ${node} after ${seconds(withinNs)}: ${why}`
+        const missed = new Missed(message, 'Heal the faults on the node first, or raise `within`.')
+        throw stage.hasLeader ? notingLostMajority(stage, missed) : missed
+      }
       yield* bell.until(isOver, host.nowNs() + POLL_NS)
     }
   const [text, nowNs] = [asksSync ? 'in sync' : 'ready', host.nowNs()]

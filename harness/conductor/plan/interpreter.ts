@@ -21,6 +21,7 @@ import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './act
 import { awaitNodes } from './await-nodes.ts'
 import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
+import { notingLostMajority } from './majority.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
 import { candidatesOf, needsLeader } from './node-choice.ts'
 import { runScript } from './run-script.ts'
@@ -195,9 +196,15 @@ export class Interpreter {
       if (event === undefined && trap !== undefined) yield* trap.release()
       if (event === undefined && count >= needed) break
       if (event === undefined) {
+        const missed = neverFired(
+          trigger,
+          this.#howOften(step, count, needed),
+          host.nowNs() < untilNs ? undefined : withinNs,
+        )
+        const explained = trigger.on === 'new-leader' ? notingLostMajority(this.#stage, missed) : missed
         // Wait for the iterations that are still running before throwing, or their faults would outlive the plan.
         yield* rounds.join()
-        throw neverFired(trigger, this.#howOften(step, count, needed), host.nowNs() < untilNs ? undefined : withinNs)
+        throw explained
       }
       held = trap?.held
       scope.setIt(event.node)

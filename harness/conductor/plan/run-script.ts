@@ -1,6 +1,7 @@
 /** Runs the code of a TypeScript plan between its steps, and deals with what that code throws. */
 import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
-import type { PlanScript, PlanStep, StepOutcome } from '../../core/plan/step.ts'
+import { withClocksAt } from '../../core/plan/simulated-clocks.ts'
+import type { PlanScript, PlanStep, StepAnswer, StepOutcome } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { failedAssertion, usersPlacesIn } from '../../core/plan/users-error.ts'
 import type { Stage } from './actions.ts'
@@ -17,9 +18,12 @@ export function* runScript(start: () => PlanScript, setting: Setting, execute: (
   let outcome: StepOutcome | undefined = setting.first
   while (outcome !== undefined) {
     let next: ReturnType<PlanScript['next']>
+    const answer: StepAnswer = { timeNs: stage.host.nowNs(), outcome }
     try {
-      script ??= start()
-      next = script.next({ timeNs: stage.host.nowNs(), outcome })
+      next = withClocksAt(stage.host.isSimulated ? answer.timeNs : undefined, () => {
+        script ??= start()
+        return script.next(answer)
+      })
     } catch (error) {
       noteAssertion(error, setting)
       return undefined

@@ -144,6 +144,7 @@ export class PlanRunner implements PlansBeside {
     this.arm(triggers)
     // A sweep says by itself if it has hit nothing.
     this.log.isAimed = plans.some(({ isAimed, sweep }) => isAimed === true && sweep === undefined)
+    this.log.plans = plans
     const { background } = this.interpreter
     for (const plan of plans) background.spawn(this.#taskOf(plan))
     this.#host.spawn(background.join(), () => {

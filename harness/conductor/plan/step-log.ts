@@ -1,7 +1,7 @@
 /** Collects what the steps of the plans did, and the reasons to doubt that the run tested what the plans ask for. */
 
 import { because } from '../../core/doubts/doubt.ts'
-import { type PlanStep, type StepOutcome, TOLERANCE_NS } from '../../core/plan/step.ts'
+import { type FaultPlan, type PlanStep, type StepOutcome, TOLERANCE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { isUsersFile } from '../../core/plan/users-error.ts'
 import { PLAN_CHECKER } from '../../core/results/record.ts'
@@ -32,7 +32,16 @@ export function doubtText({ origin: { plan, place }, sentence }: StepDoubt): str
   return `${place === undefined ? `plan '${plan}'` : placeText(place)}: ${sentence}`
 }
 
+export const NO_FAULT_HINT = 'Add a fault or an assertion. To test without faults, give `--nemesis none`'
+
+/** Returns the names of the plans that tested nothing, because they assert nothing and have no fault among these steps. */
+export function idlePlans(plans: readonly FaultPlan[], steps: readonly StepRecord[]): readonly string[] {
+  const hasFault = (name: string): boolean => steps.some(({ plan, did }) => plan === name && did === 'inject')
+  return plans.flatMap(({ name, needsFault }) => (needsFault === true && !hasFault(name) ? name : []))
+}
+
 export class StepLog {
+  plans: readonly FaultPlan[] = []
   /** True if one of the plans was generated to aim faults at rare events, as with `--nemesis aimed`. */
   isAimed = false
   /** The assertions that have failed, in order, each with the error that it threw. */
@@ -117,6 +126,11 @@ export class StepLog {
       const sentence = `no aimed fault was in force after beginning within ${seconds(AIM_TOLERANCE_NS)} of its time`
       const advice = 'Give a longer `--time`, or use a less busy machine'
       return { ...common, ...concluded([], because('fault-missing', sentence, advice)) }
+    }
+    const [idle] = first === undefined && this.assertions.size === 0 ? idlePlans(this.plans, this.steps) : []
+    if (idle !== undefined) {
+      const sentence = `the plan '${idle}' injected no fault, and asserted nothing`
+      return { ...common, ...concluded([], because('fault-missing', sentence, NO_FAULT_HINT)) }
     }
     if (first === undefined) return { ...common, verdict: 'valid' }
     const more = this.#doubts.length - DOUBTS_SHOWN

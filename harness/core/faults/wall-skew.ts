@@ -5,6 +5,9 @@
  *     jump    offsetUs ____‾‾‾‾‾‾‾‾     drift   ratePpm ____/‾ gains time     strobe   periodUs ____‾_‾_‾_‾_
  */
 
+/** Every simulation begins at the true time 2026-01-01T00:00:00Z. */
+export const EPOCH_US = 1_767_225_600_000_000
+
 export type WallSkew = {
   /** The whole microseconds that are added to the true time. A negative offset puts the clock behind. */
   readonly offsetUs: number

@@ -193,6 +193,10 @@ export type FaultPlan = {
   readonly sweep?: SweepSetting
   /** If set, the plan tries these steps on the user's service, and waits for the service in between. */
   readonly serviceSteps?: readonly StepName[]
+  /** The line that called `plan()`. A plan from a YAML file has none. */
+  readonly definedAt?: FileLine
+  /** If true, the plan can assert nothing without a fault, so a run in which it injects none is unknown. The check before the run sets this. */
+  readonly needsFault?: boolean
 }
 
 /**

@@ -46,6 +46,8 @@ export type RunFigures = {
   readonly longOutageMs?: number
   /** A warning about a long outage during which a connected majority was alive. */
   readonly warning?: string
+  /** Says for how long `maxOutage` was not tested, because the faults left no majority. */
+  readonly untestedLimit?: string
   /** Sentences on the settings that give up a guarantee, and the command that tries them. */
   readonly risks?: readonly string[]
   /** Sentences on what ordeal could not observe at the end of the run. */

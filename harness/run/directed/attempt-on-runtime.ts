@@ -28,6 +28,7 @@ import { acceptsAnyFunction } from '../../contracts/workload.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Op } from '../../core/history/op.ts'
 import { checkedScript, refuseAsync } from '../../core/plan/checked-script.ts'
+import { withClocksAt } from '../../core/plan/simulated-clocks.ts'
 import { isUsersFile } from '../../core/plan/users-error.ts'
 import { overdueWarnings } from '../../core/results/overdue-steps.ts'
 import { accepts, EXITED, type Retrying, STALLED, type Stall } from '../../core/results/script-record.ts'
@@ -298,7 +299,9 @@ function newNotes(onStep: AttemptParts['onStep']): { readonly notes: ScriptNotes
     },
     moment(name, timeNs, sentence, scene) {
       moments.push({ name, timeNs, ...(sentence !== undefined && { sentence }), ...(scene && { scene }) })
-      if (scene !== undefined) onStep?.(`step ${moments.length + 1}, after “${sentence?.split(/[,.]/, 1)[0]}”`)
+      const step = `step ${moments.length + 1}, after “${sentence?.split(/[,.]/, 1)[0]}”`
+      // The script calls this function, but the progress that it prints needs the real clocks.
+      if (scene !== undefined) withClocksAt(undefined, () => onStep?.(step))
     },
   }
   return { notes: { roles, numbers, operations, moments }, tell }

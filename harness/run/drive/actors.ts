@@ -210,6 +210,10 @@ export class LaterHost implements Host {
     return this.driver
   }
 
+  get isSimulated(): boolean {
+    return this.#host.isSimulated === true
+  }
+
   get leaderPollNs(): number {
     return this.#host.leaderPollNs
   }

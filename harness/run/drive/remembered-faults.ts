@@ -34,7 +34,9 @@ export function withRemembered(
       if (fault !== undefined) remembered.push(fault)
       return fault === undefined ? [[step]] : []
     })
-    return { ...plan, body: [{ action: { do: 'steps', bodies } }] } satisfies FaultPlan
+    // The schedule injects the faults that it takes over, so they are not in the log of the plan's steps.
+    const needsFault = plan.needsFault === true && bodies.length === branches.length
+    return { ...plan, needsFault, body: [{ action: { do: 'steps', bodies } }] } satisfies FaultPlan
   })
   if (remembered.length === 0) return { plans, schedule }
   const merged = [...schedule, ...remembered].sort((a, b) => a.atNs - b.atNs)

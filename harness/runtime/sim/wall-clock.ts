@@ -2,10 +2,7 @@
  * A simulated node's wall clock shows the true time since 1970, skewed by the active faults. It keeps running while the
  * process is dead. No timer depends on it, so changing it is not a simulator event.
  */
-import { isSameSkew, offsetAt, type SkewSince, type WallSkew } from '../../core/faults/wall-skew.ts'
-
-/** Every simulation begins at the true time 2026-01-01T00:00:00Z. */
-export const EPOCH_US = 1_767_225_600_000_000
+import { EPOCH_US, isSameSkew, offsetAt, type SkewSince, type WallSkew } from '../../core/faults/wall-skew.ts'
 
 export class WallClock {
   /** The active skews, by fault id. */

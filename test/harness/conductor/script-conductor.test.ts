@@ -102,6 +102,15 @@ function built(ops: readonly Op[]) {
 }
 
 describe('the conductor of scripts', () => {
+  it('shows a simulated script the simulated time on the global clocks', () => {
+    const seen: number[] = []
+    const { ops } = driven(function* () {
+      yield* finish(yield* begin('n1', WRITE, 1_000))
+      seen.push(performance.now() * 1e6)
+    })
+    expect(seen).toEqual([ops.at(-1)?.time])
+  })
+
   it('records an invocation before it is sent, and gives each operation its own process', () => {
     const { ops, asks } = driven(function* () {
       const first = yield* begin('n1', WRITE, 1_000)

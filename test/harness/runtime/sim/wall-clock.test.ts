@@ -1,8 +1,9 @@
 /** Tests the wall clocks of simulated nodes as the nodes themselves read them. */
 import { describe, expect, it } from 'vitest'
 import type { SimSystem } from '../../../../harness/contracts/sim-system.ts'
+import { EPOCH_US } from '../../../../harness/core/faults/wall-skew.ts'
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
-import { EPOCH_US, WallClock } from '../../../../harness/runtime/sim/wall-clock.ts'
+import { WallClock } from '../../../../harness/runtime/sim/wall-clock.ts'
 import { ECHO } from './echo-system.ts'
 
 const MINUTE_US = 60_000_000
