@@ -196,7 +196,9 @@ function hasOnlyFaults({ verdict, scenario, counts }: RunRecord): boolean {
 function plainHeadline(record: RunRecord): string {
   if (hasOnlyFaults(record)) return 'The faults of this session'
   const ofPlan = record.results.find(({ checker }) => checker === PLAN_CHECKER)?.doubts?.[0]
-  if (record.verdict === 'unknown' && ofPlan) return `Unknown: ${clipped(ofPlan.sentence, LONGEST_SENTENCE)}`
+  // The reasons below the headline have the step's file and line, and the later steps that failed.
+  const [reason] = ofPlan?.sentence.replace(/^\S+:\d+: /, '').split('; ') ?? []
+  if (record.verdict === 'unknown' && reason) return `Unknown: ${clipped(reason, LONGEST_SENTENCE)}`
   return HEADLINE[record.verdict].replace(/^Valid/, (word) => word + withCrashes(record))
 }
 

@@ -45,7 +45,7 @@ export function notingLostMajority(setting: Setting, missed: Missed): Missed {
     ...(stopped.length > 0 ? [`stopped ${listed(stopped)}`] : []),
     ...(running.length >= needed ? [`cut links between ${listed(running)}`] : []),
   ]
-  const message = `${missed.message}. No node could reach a majority, because faults had ${causes.join(', and ')}`
+  const message = `${missed.message}. By then, no node could reach a majority, because faults had ${causes.join(', and ')}`
   return missed instanceof RunEnded ? new RunEnded(message, MAJORITY_HINT) : new Missed(message, MAJORITY_HINT)
 }
 

@@ -16,7 +16,12 @@ describe('the clocks of a plan', () => {
     const nemesis = plan(function* (t) {
       yield* t.repeat(1, function* () {
         const { timeNs } = yield* t.at('1s')
-        const times = [Date.now() - EPOCH_MS, new Date() - EPOCH_MS, performance.now(), process.hrtime([1, 0])]
+        const times = [
+          Date.now() - EPOCH_MS,
+          Date.parse(new Date().toISOString()) - EPOCH_MS,
+          performance.now(),
+          process.hrtime([1, 0]),
+        ]
         seen.add(`${timeNs / 1e6}: ${times}`)
       })
     })

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordealHere } from '../../../support/ordeal-command.ts'
@@ -11,8 +12,11 @@ const dryRun = async (text, ...more) =>
 describe('a plan without a fault', () => {
   it('makes the run unknown, and the dry run warns of it', async () => {
     const text = '{ time: 1s, steps: [{ choose: leader }] }'
-    const { record } = await ran('--nemesis', fileOf(text), ...LIGHT)
+    const { record, folder } = await ran('--nemesis', fileOf(text), ...LIGHT)
     expect(record.verdict).toBe('unknown')
+    expect(readFileSync(join(folder, 'report.html'), 'utf8')).toMatch(
+      /<h1 id="verdict">Unknown: the plan .* injected no fault/,
+    )
     expect(record.doubts).toMatchObject([{ code: 'fault-missing', advice: expect.stringContaining('--nemesis none') }])
     expect((await dryRun(text)).warnings).toEqual([expect.stringContaining("'mine' injects no fault")])
   })
