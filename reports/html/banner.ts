@@ -6,7 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
-import type { RunRecord } from '../../harness/core/results/record.ts'
+import { PLAN_CHECKER, type RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { clientRows } from '../client-rows.ts'
@@ -196,6 +196,10 @@ function hasOnlyFaults({ verdict, scenario, counts }: RunRecord): boolean {
 
 function plainHeadline(record: RunRecord): string {
   if (hasOnlyFaults(record)) return 'The faults of this session'
+  const ofPlan = record.results.find(({ checker }) => checker === PLAN_CHECKER)?.doubts?.[0]
+  // The reasons below the headline have the step's file and line, and the later steps that failed.
+  const [reason] = ofPlan?.sentence.replace(/^\S+:\d+: /, '').split('; ') ?? []
+  if (record.verdict === 'unknown' && reason) return `Unknown: ${clipped(reason, LONGEST_SENTENCE)}`
   return HEADLINE[record.verdict].replace(/^Valid/, (word) => word + withCrashes(record))
 }
 
