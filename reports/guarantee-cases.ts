@@ -35,7 +35,7 @@ export type Heading = {
 }
 
 /** A kind of failure, and its evidence in one attempt. */
-export type Observation = { readonly headline: string; readonly sentence: string }
+export type ObservedFailure = { readonly headline: string; readonly sentence: string }
 
 /** The record's `damage` has the headline of the other violations. */
 const VIOLATIONS: Readonly<Partial<Record<Violation, string>>> = {
@@ -146,7 +146,7 @@ export function firstGuess(record: ScriptRecord): string | undefined {
 }
 
 /** Returns what an invalid attempt from outside has shown, with the worst first. */
-export function observationsOf({ damage, violations = [], results }: ScriptRecord): readonly Observation[] {
+export function observationsOf({ damage, violations = [], results }: ScriptRecord): readonly ObservedFailure[] {
   const others = violations.flatMap((violation) => {
     const checks = results.filter(({ checker }) => isStallName(violation) || checker === 'terms')
     const sentence = checks.flatMap(({ anomalies }) => anomalies).find(({ name }) => name === violation)?.sentence

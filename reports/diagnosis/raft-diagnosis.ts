@@ -4,7 +4,7 @@ import { brokenIn } from '../../harness/core/results/expectation.ts'
 import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import type { FormAttempts } from '../form-attempts.ts'
 import { counted } from '../format.ts'
-import { formName, type Observation, observationsOf, systemName } from '../guarantee-cases.ts'
+import { formName, type ObservedFailure, observationsOf, systemName } from '../guarantee-cases.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 
 /** `causes` has the names of the proved causes, and is usually empty. */
@@ -83,7 +83,7 @@ function observed(failed: readonly ScriptRecord[], isAlone: boolean): readonly s
 }
 
 /** Returns the observations of an invalid attempt. The failed checks that these do not cover follow under their own names. */
-export function failuresOf(record: ScriptRecord): readonly (Observation & { readonly check?: string })[] {
+export function failuresOf(record: ScriptRecord): readonly (ObservedFailure & { readonly check?: string })[] {
   const observations = observationsOf(record)
   const broken = brokenIn(record)
   const own = broken.filter((each) => 'status' in each && each.symptom !== 'stale' && each.symptom !== 'old-value')

@@ -136,7 +136,7 @@ export type Stall = {
 export const TERM_VIOLATIONS = ['two-leaders', 'term-went-back'] as const
 
 /** What became of a write that a read missed. `sentence` has the evidence. */
-export type Damage = {
+export type AttemptDamage = {
   readonly kind: WriteDamage
   readonly sentence: string
   /** If set, the write was due because a client had read it. It may never have been acknowledged. */
@@ -145,7 +145,7 @@ export type Damage = {
   readonly wasSeenLater?: true
 }
 
-export function damageHeadline({ kind, wasOnlyRead }: Damage): string {
+export function damageHeadline({ kind, wasOnlyRead }: AttemptDamage): string {
   if (wasOnlyRead && kind === 'lost') return 'A write that a client had read was lost'
   return wasOnlyRead && kind === 'missed' ? 'A read missed a write that a client had read' : DAMAGE_HEADLINES[kind]
 }
@@ -184,7 +184,7 @@ export type ScriptRecord = Retrying & {
   /** What an invalid attempt from outside has shown. The list is empty if it is something else, such as a write applied twice. */
   readonly violations?: readonly Violation[]
   /** The worst fate of a write that a read missed, in an invalid attempt from outside. The records of earlier releases lack it. */
-  readonly damage?: Damage
+  readonly damage?: AttemptDamage
   /** This is set if a connected majority committed no write. */
   readonly stall?: Stall
   /** This is set if the cluster committed no write even after every fault had healed. The records of earlier releases lack it. */

@@ -1,18 +1,18 @@
 /** Says what became of the writes that reads have missed, from the answers that each member gave while it led. */
 import { listed } from '../../core/listed.ts'
 import { damageOnReplicas, type WriteDamage } from '../../core/results/missed-write.ts'
-import { CLOSING_READS, type Damage, type ScriptRecord } from '../../core/results/script-record.ts'
+import { type AttemptDamage, CLOSING_READS, type ScriptRecord } from '../../core/results/script-record.ts'
 import type { ClosingReads } from './closing-reads.ts'
 import { missedBy, type RegisterCall } from './register-calls.ts'
 
 const WORST_FIRST: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
 
 /** `isOnReplica` is set if the closing reads speak against a loss. */
-export type DamagedKey = { readonly key: string; readonly damage: Damage; readonly isOnReplica: boolean }
+export type DamagedKey = { readonly key: string; readonly damage: AttemptDamage; readonly isOnReplica: boolean }
 
 /** A write that was missed and never seen again may be lost. One that came back says less than a read that is proved stale. */
-export function byGravity(a: Damage, b: Damage): number {
-  const rank = ({ kind, wasSeenLater }: Damage) =>
+export function byGravity(a: AttemptDamage, b: AttemptDamage): number {
+  const rank = ({ kind, wasSeenLater }: AttemptDamage) =>
     kind === 'missed' && wasSeenLater ? WORST_FIRST.length : WORST_FIRST.indexOf(kind)
   return rank(a) - rank(b)
 }
@@ -52,7 +52,7 @@ export function damageOfKey(
     !isLasting(kind) && unread.length > 0 && `The key was not read from ${listed(unread, 'or')} as the leader`,
     after.length > 0 && `After a restart of all nodes, ${answersText(after)}`,
   ]
-  const damage: Damage = {
+  const damage: AttemptDamage = {
     kind,
     sentence: sentences.filter(Boolean).join('. '),
     ...(due.f === 'read' && { wasOnlyRead: true }),
@@ -78,7 +78,7 @@ function answersText(reads: readonly RegisterCall[]): string {
 export function damageOfAttempt(
   keys: readonly DamagedKey[],
   { results, facts, violations = [] }: Pick<ScriptRecord, 'results' | 'facts' | 'violations'>,
-): Damage | undefined {
+): AttemptDamage | undefined {
   const anomalies = results.flatMap(({ checker, anomalies }) => (checker === CLOSING_READS ? [] : anomalies))
   const isKept = (key?: string) => keys.some((each) => each.key === key && each.isOnReplica)
   const proved = anomalies.filter(({ name, key }) => name === 'lost-write' && !isKept(key))

@@ -10,9 +10,9 @@ import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
 import { brokenIn } from '../../core/results/expectation.ts'
 import {
+  type AttemptDamage,
   type AttemptSpec,
   CLOSING_READS,
-  type Damage,
   damageHeadline,
   isMissExcused,
   isStallName,
@@ -93,7 +93,7 @@ export function judgeClosing(
 
 /** A simulated history may leave out the closing reads. If nothing else names the loss that they proved, a known stale read would excuse it. */
 export function unnamedLoss(
-  damage: Damage | undefined,
+  damage: AttemptDamage | undefined,
   judged: Pick<ScriptRecord, 'facts' | 'results'>,
 ): readonly CheckResult[] {
   if (damage?.kind !== 'lost' || brokenIn(judged).some(({ group }) => group === ANY_LOSS)) return []
@@ -136,7 +136,7 @@ export function recheckStall(
 }
 
 /** `expect` and `known` match the name, so it stays the same whether or not other replicas have the write. */
-function anomalyOf(read: RegisterCall, calls: readonly RegisterCall[], damage: Damage): Anomaly {
+function anomalyOf(read: RegisterCall, calls: readonly RegisterCall[], damage: AttemptDamage): Anomaly {
   const due = missedBy(read, calls) as RegisterCall
   return {
     name: due.f === 'write' ? 'lost-write' : 'vanished-effect',
