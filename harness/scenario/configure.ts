@@ -203,7 +203,8 @@ const UNRESOLVED = 'its value is a placeholder'
 const MAY_MATTER = 'this run does not reproduce it, though it may affect safety'
 const OWN_SERVERS = 'the servers of your own cluster keep their configuration'
 
-function spelled(configurable: Configurable | undefined, set: Settings): { [name: string]: string } {
+/** Writes the vendor's keys as a run stores them. */
+export function spelled(configurable: Configurable | undefined, set: Settings): { [name: string]: string } {
   const pairs = Object.entries(set).map(([name, value]) => {
     const part = partOf(name)
     const pair = part && configurable?.parts[part]?.spell?.(name.slice(part.length + 1), value)

@@ -15,7 +15,7 @@ import { attachedBy } from './attach-option.ts'
 import { onFittingVersion, type VersionChoice, versionsToTry } from './choose-version.ts'
 import { withClientAsProducer } from './client-options.ts'
 import { leftOutForTime } from './default-faults.ts'
-import { type LoadedFaults, loadFaults } from './load-faults.ts'
+import { type LoadedFaults, type LoadOptions, loadFaults } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
 import type { ResolvedScenario } from './parts.ts'
@@ -69,8 +69,15 @@ export type RunPreparer = {
   prepare(seed: number, observer?: ImageObserver): Promise<PreparedRun>
 }
 
-/** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
-export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = false): Promise<RunPreparer> {
+/**
+ * Loads the plugins, fault families and plans that the options name. With `copies`, the faults come from a stored run's folder.
+ * Rejects with UsageError or PluginError.
+ */
+export async function loadRunPreparer(
+  typed: ScenarioOptions,
+  trustPlugins = false,
+  copies: Pick<LoadOptions, 'folder' | 'verbFiles'> = {},
+): Promise<RunPreparer> {
   const { options: loaded, plugins } = await loadNamed(typed)
   const named = withClientAsProducer(
     loaded.app === undefined ? loaded : { ...loaded, nemesis: loaded.nemesis ?? SERVICE_STEPS },
@@ -78,7 +85,7 @@ export async function loadRunPreparer(typed: ScenarioOptions, trustPlugins = fal
   const running = await attachedBy(named)
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
-  const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { trustPlugins })
+  const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { ...copies, trustPlugins })
   const found = partsOfOptions(options, faults.own)
   const resolved = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): ResolvedScenario => {
     // List the fault types only now, since a suite may have loaded more plugins by its first run, and `--nemesis all` includes theirs.

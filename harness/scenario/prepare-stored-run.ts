@@ -44,7 +44,7 @@ export function isPlanEdited(directory: string): boolean {
 
 /**
  * Prepares a rerun of a stored run. Without `trustPlugins`, it refuses the run's code, images and servers unless a run on this machine
- * signed them. If the user edited the stored faults, it uses the edits and calls `onMessage`, unless `obeysEdits` is false.
+ * signed them. If the user edited the stored faults, it uses the edits, unless `obeysEdits` is false.
  */
 export async function prepareStoredRun(
   path: string,
@@ -52,27 +52,13 @@ export async function prepareStoredRun(
   onMessage: (line: string) => void = () => {},
   obeysEdits = true,
 ): Promise<PreparedRun> {
-  refuseOtherKinds(path)
-  const folder = isRun(path) ? path : undefined
-  const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
-  const opened = { directory: dirname(file), loadsCopies: folder !== undefined }
-  const stored = trustPlugins ? readScenario(file) : trustedPart(opened, readScenario(file), onMessage, path)
+  const { folder, file, stored, plugins, tested } = await openStoredRun(path, trustPlugins, onMessage)
   const hasValue = stored.plans?.some(({ from }) => from === undefined) === true
   if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
   if (folder === undefined && basename(file) === SCENARIO_FILE && existsSync(join(dirname(file), SCHEDULE_FILE)))
     onMessage(`the seed draws the faults anew; to execute the stored ones: ordeal run ${quoted(dirname(file))}`)
   if (folder !== undefined && existsSync(join(folder, SHRUNK_FILE)))
     onMessage(`${SHRUNK_FILE} is not read; to run an edit of it, use the command in its comment`)
-  // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
-  const plugins = await loadPlugins(
-    stored.plugins ?? [],
-    folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
-  )
-  const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
-  const ownSystems = [attached ?? [], systemsOf(plugins)].flat()
-  const tested = inFile(file, () =>
-    partsWithService(partsWithProducers(partsOfScenario(stored, ownSystems), stored.producers), stored),
-  )
   if (folder !== undefined && (hasValue || (obeysEdits && isPlanEdited(folder)))) {
     const prepared = await fromWrittenPlan(folder, stored, tested, trustPlugins)
     const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'
@@ -98,9 +84,28 @@ export async function prepareStoredRun(
   const scenario = checked()
   const schedule = obeysEdits ? differingSchedule(folder, { ...parts, scenario }) : undefined
   if (schedule === undefined) return prepareRun({ ...parts, scenario }, faults, plugins)
-  onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
   const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), parts, faultPlans))
   return { ...prepareRun({ ...parts, scenario: obeyed }, faults, plugins), schedule }
+}
+
+/** Reads the scenario, checks its trust, and loads its system and workload, but not its faults. */
+export async function openStoredRun(path: string, trustPlugins: boolean, onMessage: (line: string) => void) {
+  refuseOtherKinds(path)
+  const folder = isRun(path) ? path : undefined
+  const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
+  const opened = { directory: dirname(file), loadsCopies: folder !== undefined }
+  const stored = trustPlugins ? readScenario(file) : trustedPart(opened, readScenario(file), onMessage, path)
+  // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
+  const plugins = await loadPlugins(
+    stored.plugins ?? [],
+    folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
+  )
+  const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
+  const ownSystems = [attached ?? [], systemsOf(plugins)].flat()
+  const tested = inFile(file, () =>
+    partsWithService(partsWithProducers(partsOfScenario(stored, ownSystems), stored.producers), stored),
+  )
+  return { folder, file, stored, plugins, tested }
 }
 
 /** The plan.yaml that a run wrote holds all its faults, including the random ones, and the run's length. */

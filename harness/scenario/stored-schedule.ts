@@ -59,9 +59,14 @@ export function scenarioWith(schedule: Schedule, scenario: Scenario): Scenario {
   return { ...obeyed, storedSchedule: true }
 }
 
-function isDrawnBy(run: ResolvedScenario, stored: Schedule): boolean {
+/** Returns the random faults that the run's seed gives, as schedule.json would hold them. */
+export function scheduleDrawnBy(run: ResolvedScenario): Schedule {
   const { families } = possibleFamilies(run.scenario, run.system, run.families)
-  return isDeepStrictEqual(JSON.parse(JSON.stringify(drawSchedule(run, families))), stored)
+  return JSON.parse(JSON.stringify(drawSchedule(run, families)))
+}
+
+function isDrawnBy(run: ResolvedScenario, stored: Schedule): boolean {
+  return isDeepStrictEqual(scheduleDrawnBy(run), stored)
 }
 
 /** Returns true if the schedule is untouched and scenario.json was edited instead, for example to try another seed. */

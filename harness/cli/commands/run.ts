@@ -3,7 +3,7 @@
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
-import { dashed, readOption } from '../../core/option-rows.ts'
+import { readOption } from '../../core/option-rows.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
 import { pasteable } from '../../execute/pasteable.ts'
@@ -17,7 +17,7 @@ import { allFamilies } from '../../scenario/all-families.ts'
 import { substitutesOf } from '../../scenario/meant-faults.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { loadPreparerWithRisks } from '../../scenario/prepare-risks.ts'
-import type { PreparedRun } from '../../scenario/prepare-run.ts'
+import type { PreparedRun, RunPreparer } from '../../scenario/prepare-run.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
@@ -32,7 +32,7 @@ export type RunCommandOptions = ScenarioOptions & { readonly out: string }
 
 type Output = { readonly json: boolean; readonly verbose: boolean; readonly open: boolean }
 
-/** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
+/** Repeats these stored runs in turn, changed by the options, or else makes the run that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
   const [paths, options] = withSystemArguments(args, typed, (arg) => storedKind(arg) !== undefined)
   paths.forEach(refuseMisplacedName)
@@ -47,9 +47,11 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     ...choices
   } = options
   const reruns = readOption(options, 'confirm') ?? 0
-  if (paths.length > 0) refuseTogether(choices)
+  const prepare = (preparer: RunPreparer) => prepareFromOptions(preparer, choices, dryRun)
   const fromOptions =
-    paths.length === 0 ? [withPaceOfReplay(await prepareFromOptions(choices, trustPlugins, dryRun), choices)] : []
+    paths.length === 0
+      ? [withPaceOfReplay(await prepare(await loadPreparerWithRisks(choices, trustPlugins)), choices)]
+      : []
   for (const { scenario, system, refusals } of fromOptions) {
     notePlainWorkload(choices.workload, scenario.workload)
     for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
@@ -59,7 +61,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   // loaded.
   for (const path of paths) {
     const { prepareRepetition } = await import('../../execute/repetition.ts')
-    tasks.push(await prepareRepetition(path, { trustPlugins, onMessage: printMessage }))
+    tasks.push(await prepareRepetition(path, choices, { trustPlugins, onMessage: printMessage, prepare }))
   }
   if (reruns > 0 && tasks.some(({ kind }) => kind === 'attempt'))
     throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a directed scenario', {
@@ -110,11 +112,10 @@ function notePlainWorkload(asked: string | undefined, chosen: string): void {
 }
 
 async function prepareFromOptions(
+  preparer: RunPreparer,
   options: ScenarioOptions,
-  trustPlugins: boolean,
   isDry: boolean,
 ): Promise<PreparedRun> {
-  const preparer = await loadPreparerWithRisks(options, trustPlugins)
   const seed = randomSeed()
   if (isDry) return preparer.prepareOffline(seed)
   if (!asksForAll(options.nemesis ?? '')) return preparer.prepare(seed)
@@ -145,17 +146,6 @@ function withPaceOfReplay(prepared: PreparedRun, options: ScenarioOptions): Prep
     "this looks like the replay command of an earlier release, so it gets that release's faults; for today's, add --pace adaptive",
   )
   return { ...prepared, scenario }
-}
-
-function refuseTogether(options: ScenarioOptions): void {
-  const given = Object.keys(options).map((name) => `--${dashed(name)}`)
-  if (given.length === 0) return
-  throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
-    hint:
-      'Only --out, --json, --verbose, --open, --confirm, --dry-run and the options of this machine may go with it.\n' +
-      'To change a choice, copy the command `replay` from record.json and change it there.',
-    facts: { given },
-  })
 }
 
 /** A bundle that cannot be written causes only a warning, as a report does. */

@@ -13,7 +13,7 @@ export function addRun(program: Command, ended: Ended): void {
     .command('run')
     .summary('test a system: run clients and faults, then check the history')
     .description('Runs clients against a system while faults happen, and checks their history.')
-    .argument('[scenarios...]', 'stored folders or scenario.json to repeat, or a system')
+    .argument('[scenarios...]', 'runs to repeat, changed by any options, or a system')
   addTableOptions(command, 'run')
   addMachineOptions(command)
   shortenHelp(command, COMMON)
