@@ -122,7 +122,9 @@ export function differences(stored: Scenario, changed: Scenario): readonly strin
     if (before === after) return []
     return after === undefined ? `no ${name} (was ${before})` : `${name}=${after} (was ${before ?? 'not set'})`
   })
-  const [before, after] = [replayOptions(stored), replayOptions(changed)]
+  // No option gives a plan that was an object, so its name stands for it.
+  const plans = stored.plans?.map(({ name, from = name }) => ({ name, from })) ?? []
+  const [before, after] = [replayOptions({ ...stored, plans }), replayOptions(changed)]
   const options = ROWS.filter(({ name }) => !['set', 'name', 'sameImage'].includes(name)).flatMap(({ name }) => {
     const [was, is] = [before, after].map((each) => flagsText({ [name]: each[name] as Typed }))
     if (was === is) return []

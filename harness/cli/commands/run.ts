@@ -47,15 +47,17 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     ...choices
   } = options
   const reruns = readOption(options, 'confirm') ?? 0
-  const prepare = (preparer: RunPreparer) => prepareFromOptions(preparer, choices, dryRun)
+  const prepare = async (preparer: RunPreparer) => {
+    const prepared = await prepareFromOptions(preparer, choices, dryRun)
+    const { scenario, system, refusals } = prepared
+    notePlainWorkload(choices.workload, scenario.workload)
+    for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
+    return prepared
+  }
   const fromOptions =
     paths.length === 0
       ? [withPaceOfReplay(await prepare(await loadPreparerWithRisks(choices, trustPlugins)), choices)]
       : []
-  for (const { scenario, system, refusals } of fromOptions) {
-    notePlainWorkload(choices.workload, scenario.workload)
-    for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
-  }
   const tasks = fromOptions.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.

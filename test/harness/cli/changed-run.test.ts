@@ -120,6 +120,13 @@ describe('ordeal run FOLDER with options', () => {
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/SCENARIO_AND_OPTIONS.*run --system raft-kv/s)])
   })
 
+  it('keeps the digests of the images for another setting, but not for another version', async () => {
+    const sameImage = [`etcd@sha256:${'a'.repeat(64)}`]
+    const { folder } = await storedRun({ system: 'etcd', sameImage })
+    const digests = async (...change) => (await dry(folder, ...change, '--trust-plugins')).scenario.sameImages
+    expect([await digests('--set', 'fsync=off'), await digests('--version', '3.6.0')]).toEqual([sameImage, undefined])
+  })
+
   it('drops the stored image for another version', async () => {
     const { folder } = await storedRun({ system: 'etcd', image: 'mine:1' })
     const { scenario } = await dry(folder, '--version', '3.6.0', '--trust-plugins')
