@@ -12,8 +12,8 @@ import { isClientOp, TRANSACTION } from '../harness/core/history/op.ts'
 import { outageKindOf } from '../harness/core/outages/requests.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 
-/** A report says that no fault acted, and that no later read shows a lost write. Both hold only with this remark. */
-const LEFT_OUT = 'The cuts that elected it count as no faults, and the reads of later leaders are left out.'
+/** A report may say that no fault acted, which holds only with this remark. */
+const NO_FAULTS = 'The cuts that elected it count as no faults.'
 
 /** The `history` ends with the reads that began at the index `start`, after `leader` had been made to lead. */
 export type LeaderTurn = { readonly leader: string; readonly start: number; readonly history: History }
@@ -49,7 +49,7 @@ export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn):
   const isOfTurn = ({ ops }: Anomaly): boolean => ops.some((index) => index > start)
   const named = (anomaly: Anomaly): Anomaly => ({
     ...anomaly,
-    cause: `This showed ${when}. ${LEFT_OUT} ${anomaly.cause ?? ''}`.trim(),
+    cause: `This showed ${when}. ${NO_FAULTS} ${anomaly.cause ?? ''}`.trim(),
   })
   if (result.anomalies.some(isOfTurn))
     return { ...result, anomalies: result.anomalies.map((each) => (isOfTurn(each) ? named(each) : each)) }

@@ -5,7 +5,7 @@
 import { type History, OP_TYPES } from '../harness/core/history/history.ts'
 import { lowerBound } from '../harness/core/lower-bound.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
-import { PROOFS, type Totals, totalsOf } from '../harness/core/results/totals.ts'
+import { proves, type Totals, totalsOf } from '../harness/core/results/totals.ts'
 import type { DamageKind } from '../harness/core/verdict.ts'
 import { contradictionOf } from './diagnosis/contradiction.ts'
 import type { FaultView } from './fault-view.ts'
@@ -28,8 +28,6 @@ export function damageLabel(totals: Totals, kind: DamageKind, marked: number): D
 }
 
 export type NamedDamage = DamageLabel & {
-  /** The number in the run's totals. */
-  readonly total: number
   readonly invocations: readonly number[]
   /** The times at which those with the outcome ok completed, in ascending order. */
   readonly acknowledgedNs: Float64Array
@@ -48,7 +46,6 @@ export function namedDamages(record: RunRecord, history: History): readonly Name
     const acknowledged = ends.filter((end) => OP_TYPES[type[end] as number] === 'ok')
     return {
       ...damageLabel(totals, kind, invocations.length),
-      total: totals[kind].count,
       invocations,
       acknowledgedNs: Float64Array.from(acknowledged, (end) => time[end] as number).sort(),
     }
@@ -70,7 +67,7 @@ function listedByChecker({ results }: RunRecord, totals: Totals, kind: DamageKin
 function shownByWitnesses(record: RunRecord, history: History, kind: DamageKind): readonly number[] {
   if (kind === 'duplicated') return []
   return anomaliesOf(record)
-    .filter(({ anomaly }) => PROOFS[kind].includes(anomaly.name))
+    .filter(({ anomaly }) => proves(anomaly, kind))
     .slice(0, MOST_ANOMALIES)
     .flatMap(({ anomaly }) => {
       const { newer, later } = contradictionOf(history, anomaly) ?? {}
@@ -135,7 +132,6 @@ export function timingText(damage: NamedDamage, faults: readonly FaultView[]): s
     kind === 'lost' && hit.length === 0 && isFollowed && 'A later fault may still have caused the loss.',
     overlaps && 'Some of these faults overlap.',
     unanswered > 0 && `The history has no acknowledgement for ${count(unanswered)}.`,
-    kind === 'stale' && damage.total !== invocations.length && 'The totals count the writes that such reads missed.',
   ]
     .filter(Boolean)
     .join(' ')

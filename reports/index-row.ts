@@ -8,6 +8,7 @@ import type { ScenarioOutcome } from '../harness/core/fact.ts'
 import { fieldsIn } from '../harness/core/json.ts'
 import { headlineOf } from '../harness/core/results/anomaly-kinds.ts'
 import { byRank, checksFailingWith } from '../harness/core/results/lead-anomaly.ts'
+import { WRITE_DAMAGES } from '../harness/core/results/missed-write.ts'
 import { outcomeWord } from '../harness/core/results/script-record.ts'
 import { chosenSettings } from './declared.ts'
 import { findingsIn } from './doubt-sentences.ts'
@@ -133,7 +134,10 @@ function anomalyNames(results: unknown): readonly string[] {
 
 function headlineIn(results: unknown, name: string): string {
   const all = list(results).flatMap((result) => list(fieldsIn(result)['anomalies']).map(fieldsIn))
-  return headlineOf({ name, headline: text(all.find((anomaly) => anomaly['name'] === name)?.['headline']) })
+  const named = all.filter((anomaly) => anomaly['name'] === name)
+  const damages = named.map(({ replicas }) => fieldsIn(replicas)['damage'])
+  const damage = WRITE_DAMAGES.find((each) => damages.includes(each))
+  return headlineOf({ name, headline: text(named[0]?.['headline']), ...(damage && { replicas: { damage } }) })
 }
 
 function list(json: unknown): readonly unknown[] {

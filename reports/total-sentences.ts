@@ -1,15 +1,16 @@
 /** Puts the totals of a run into words, for the terminal, the pages and JUnit alike. */
 import { figuresOf } from '../harness/core/election.ts'
 import { namesLoss } from '../harness/core/results/lead-anomaly.ts'
+import { isNoLoss } from '../harness/core/results/missed-write.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Count, PROOFS, Totals } from '../harness/core/results/totals.ts'
-import type { DamageKind } from '../harness/core/verdict.ts'
+import type { Anomaly, DamageKind } from '../harness/core/verdict.ts'
 import { capitalized, count, counted, listed } from './format.ts'
 
 export const DAMAGES = [
   { name: 'lost', label: 'lost', plural: 'losses' },
   { name: 'duplicated', label: 'duplicated', plural: 'duplicates' },
-  { name: 'stale', label: 'read stale', plural: 'stale reads' },
+  { name: 'stale', label: 'missed by reads', plural: 'stale reads' },
 ] as const
 
 export type Damages = readonly (typeof DAMAGES)[number][]
@@ -50,7 +51,7 @@ export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | 
   return totals[damage]?.isAllowed && 'allowed'
 }
 
-/** Returns a text such as '571 writes acknowledged, at least 117 read stale; losses not ruled out'. What is open comes last. */
+/** Returns a text such as '571 writes acknowledged, at least 117 missed by reads; losses not ruled out'. What is open comes last. */
 export function totalsText(totals: Totals, possible: Damages = DAMAGES): string {
   const { noun, verb, acknowledged, lost, readBack, unread } = totals
   const figures = acknowledged
@@ -77,10 +78,11 @@ export function totalsText(totals: Totals, possible: Damages = DAMAGES): string 
 /** Returns a headline such as '487 of 1 428 acknowledged records were lost', if the totals have several cases of this anomaly. */
 export function countingHeadline(
   { noun, verb, acknowledged, lost, duplicated }: Totals,
-  anomaly: string,
+  anomaly: Pick<Anomaly, 'name' | 'replicas'>,
 ): string | undefined {
-  if (anomaly === 'duplicate' && duplicated !== undefined && duplicated.count > 1)
+  if (isNoLoss(anomaly)) return undefined
+  if (anomaly.name === 'duplicate' && duplicated !== undefined && duplicated.count > 1)
     return capitalized(`${amountText(duplicated)} ${noun}s were stored more than once`)
-  if (!acknowledged?.isExact || lost === undefined || lost.count < 2 || !namesLoss(anomaly, true)) return undefined
+  if (!acknowledged?.isExact || lost === undefined || lost.count < 2 || !namesLoss(anomaly.name, true)) return undefined
   return capitalized(`${amountText(lost)} of ${count(acknowledged.count)} ${verb} ${noun}s were lost`)
 }

@@ -1,6 +1,7 @@
 /** A verdict is a checker's conclusion about a run. An unknown verdict never counts as a pass. */
 import { type Doubt, type Doubting, doubting } from './doubts/doubt.ts'
 import type { Json } from './json.ts'
+import type { ReplicaEvidence } from './results/missed-write.ts'
 import type { WatchWitness } from './watch.ts'
 
 export type Verdict = 'valid' | 'invalid' | 'unknown'
@@ -25,6 +26,8 @@ export type Anomaly = {
   readonly key?: string
   /** Sentences on whether the client or the server is at fault, if the checker can say anything about that. */
   readonly cause?: string
+  /** What all stored answers say about the damage, which may be other than the name suggests. */
+  readonly replicas?: ReplicaEvidence
   /** True if the anomaly was found with evidence from inside the system, rather than from what clients saw. */
   readonly whiteBox?: boolean
   /** The details of a transaction isolation anomaly. */

@@ -17,6 +17,7 @@ import { trustedPart } from '../plugins/trust.ts'
 import { readAttemptSpec } from '../run/directed/attempt-files.ts'
 import { outageFields } from '../run/judge/availability.ts'
 import { whyCutOff } from '../run/judge/judge.ts'
+import { withNamedDamage } from '../run/judge/missed-writes.ts'
 import { readRun, readRunHistory, type StoredRun } from '../run/store/reader.ts'
 import { storedKind } from '../run/store/store.ts'
 import { isKnownWorkload } from '../workloads/index.ts'
@@ -67,7 +68,9 @@ export function recorded(run: OpenedRun): { readonly record: RunRecord; readonly
   const { history } = readRunHistory(run.historyPath)
   const isWhole = run.record !== undefined && whyCutOff(history, run.record) === undefined
   const record = isWhole || !isKnownWorkload(run.scenario.workload) ? storedRecord(run) : run.judge(run, history)
-  return { history: shownHistory(history, record.results), record }
+  // The records of earlier releases do not say what the replicas answered.
+  const results = withNamedDamage(record, history)
+  return { history: shownHistory(history, results), record: { ...record, results } }
 }
 
 /** Returns the record in the run's folder. Throws UsageError NO_RECORD if there is none. */

@@ -98,7 +98,7 @@ function outcomeOf(risk: Risk, record: RunRecord, isSafe: boolean): Pick<RiskTri
   const rival = inForce.find(
     (each, i) => !isTried(each) && record.risks?.inForce[i]?.couldShow && explains(each, damage.name),
   )
-  const detail = countingHeadline(totalsOf(record), damage.name) ?? headlineOf(damage)
+  const detail = countingHeadline(totalsOf(record), damage) ?? headlineOf(damage)
   if (rival === undefined) return { outcome: 'exposed', detail }
   return { outcome: 'invalid', detail: `${detail}, but ${rival.settings.join(' with ')} may be the cause` }
 }

@@ -21,6 +21,7 @@ import { effortOf, type Tried } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
 import { missedFaults } from './judge/missed-faults.ts'
+import { withNamedDamage } from './judge/missed-writes.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
 import type { ServerFindings } from './servers/server-findings.ts'
@@ -65,7 +66,9 @@ export function judgeHistory(
     'record' in seen
       ? { results: [...checked, ...seenByTheRun(checked, history, seen.record, seen.isSelection)], fields: {} }
       : conclude(subject, history, seen, checked)
-  return reachVerdict(subject.scenario, results, { ...seen.circumstances, ...fields })
+  const { scenario } = subject
+  const circumstances = { ...seen.circumstances, ...fields }
+  return reachVerdict(scenario, withNamedDamage({ ...circumstances, scenario, results }, history), circumstances)
 }
 
 /** Returns the facts that the judge gives to the checkers. A caller whose checkers are asynchronous needs them beforehand. */

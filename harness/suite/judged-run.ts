@@ -70,7 +70,7 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const broken = verdict === 'invalid' ? worstFirst(records) : []
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
-  const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst.name)
+  const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst)
   const findings = records.flatMap(doubtsOf).filter(isFinding)
   const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
   const figures = { ...given.figures, ...(headline && { headline }) }
@@ -198,7 +198,8 @@ type Named = Grouped<Pick<Anomaly, 'name' | 'formerName' | 'restates'>>
  * former names excuse nothing, because they are those of lesser anomalies.
  */
 function releasedName({ name, formerName = name, restates = name }: Named): string {
-  return name === 'stale-read' ? formerName : restates
+  if (name === 'stale-read') return formerName
+  return restates === 'stale-read' ? name : restates
 }
 
 /** A result keeps only names, so an anomaly that `known` accepts under another name is stored under that one. */

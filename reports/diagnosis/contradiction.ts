@@ -4,9 +4,13 @@
  * needs.
  */
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
+import {
+  type RegisterOperation,
+  type RegisterValue,
+  registerOperation,
+} from '../../harness/core/history/register-values.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf, isInvocation, keyNumber } from '../operation-view.ts'
-import { type RegisterOperation, type RegisterValue, registerOperation } from './register-values.ts'
 
 export type Contradiction = {
   /** The operation that shows the newer value. It completed before `later` began. */
@@ -20,8 +24,6 @@ export type Contradiction = {
   readonly isOlder: boolean
   /** The time in which the register is known to have held the stale value, before anybody began to replace it. */
   readonly held: { readonly fromNs: number; readonly toNs: number }
-  /** True if the newer value appears in no operation that completed after the stale read began. */
-  readonly isGone: boolean
 }
 
 /** Returns the contradicting pair in the anomaly's witness, or undefined if there is none. */
@@ -37,9 +39,8 @@ export function contradictionOf(history: History, anomaly: Anomaly): Contradicti
     .sort((a, b) => revisionOf(b) - revisionOf(a) || (b.endNs ?? 0) - (a.endNs ?? 0))[0]
   const newerValue = newer === undefined ? undefined : shownBy(newer)
   if (newer === undefined || newerValue === undefined) return undefined
-  const isGone = !isShown(history, anomaly.key, newerValue, (_, answer) => answer > later.index)
   const isOlder = oldValue.value === null || isShown(history, anomaly.key, oldValue, (call) => call < newer.index)
-  return { newer, newerValue, later, oldValue, isOlder, isGone, held: heldTime(history, anomaly.key, oldValue, newer) }
+  return { newer, newerValue, later, oldValue, isOlder, held: heldTime(history, anomaly.key, oldValue, newer) }
 }
 
 function heldTime(
@@ -71,7 +72,7 @@ function isNewer(value: RegisterValue | undefined, than: RegisterValue): boolean
   return value.revision === undefined || than.revision === undefined || value.revision > than.revision
 }
 
-type Filter = (invocation: number, completion: number) => boolean
+type Filter = (invocation: number) => boolean
 
 /** Returns whether a completed operation read, replaced or wrote the value. */
 function isShown(history: History, key: string | undefined, { value }: RegisterValue, counts: Filter): boolean {
@@ -84,7 +85,7 @@ function* operationsOn(history: History, key: string | undefined, counts: Filter
   const wanted = keyNumber(history, key)
   for (let index = 0; index < history.length; index++) {
     const completion = history.columns.pair[index] as number
-    if (!isInvocation(history, index) || completion === NO_PAIR || !counts(index, completion)) continue
+    if (!isInvocation(history, index) || completion === NO_PAIR || !counts(index)) continue
     if (wanted !== undefined && history.columns.key[index] !== wanted) continue
     const operation = registerOperation(history, index)
     if (operation !== undefined) yield operation

@@ -105,7 +105,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const why = whyOf(record, lead.anomaly, operations, { faults, ofFaults: blamed?.sentences, evidence, promises })
   const ofService = serviceCause(record, lead.anomaly.name)
   const guess = ofService ? undefined : patternGuess(record)
-  const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly.name)
+  const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly)
   return {
     headline: counted ?? (lead === worst ? ofCode?.headline : undefined) ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,

@@ -8,18 +8,33 @@ import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import type { Contradiction } from './contradiction.ts'
 
 export function whatBroke(record: RunRecord, anomaly: Anomaly, contradiction: Contradiction | undefined): string {
-  if (contradiction === undefined) return sentenceOf(record, anomaly)
-  return contradictionText(anomaly.key, contradiction, contradiction.isGone && anomaly.name === 'lost-write')
+  const isTold = contradiction !== undefined && showsOrder(contradiction)
+  const example = isTold ? contradictionText(anomaly.key, contradiction) : sentenceOf(record, anomaly)
+  const { damage, sentence } = anomaly.replicas ?? {}
+  // A checker's sentence about a loss already says that the write was not seen again.
+  return sentence === undefined || (damage === 'lost' && !isTold) ? example : `${example} ${sentence}`
+}
+
+/** Returns true if the pair alone shows that the second value is the older one. Otherwise a concurrent write might explain it. */
+function showsOrder({ newer, newerValue, oldValue, held }: Contradiction): boolean {
+  return (newerValue.revision !== undefined && oldValue.revision !== undefined) || held.fromNs <= newer.startNs
 }
 
 /**
  * Returns a text such as 'Key k1: the write of 28 was acknowledged at 5.397 s. A read that began at 11.468 s still got
  * 11 from n2.'
  */
-function contradictionText(key: string | undefined, contradiction: Contradiction, isLost: boolean): string {
-  const { newer, newerValue, later, oldValue, isOlder } = contradiction
+function contradictionText(key: string | undefined, contradiction: Contradiction): string {
+  const { newer, newerValue, later, oldValue, isOlder, held } = contradiction
   const subject = key === undefined ? 'The register' : `Key ${clipped(key, 80)}`
-  const [now, old] = [newerValue, oldValue].map((each) => (each.value === null ? 'no value' : value(each.value, 40)))
+  // A reader takes the higher number for the later write, so only that order needs no proof.
+  const looksOlder = oldValue.value === null || (isOlder && Number(oldValue.value) < Number(newerValue.value))
+  const namesRevisions = !looksOlder && newerValue.revision !== undefined && oldValue.revision !== undefined
+  const [now, old] = [newerValue, oldValue].map((each) =>
+    each.value === null
+      ? 'no value'
+      : `${value(each.value, 40)}${namesRevisions ? ` (revision ${each.revision})` : ''}`,
+  )
   // Two times that are equal when rounded would hide which came first.
   const decimals = newer.endNs !== later.startNs && seconds(newer.endNs ?? 0) === seconds(later.startNs) ? 6 : 3
   const [answered, began] = [newer.endNs ?? 0, later.startNs].map((timeNs) => seconds(timeNs, decimals))
@@ -30,7 +45,8 @@ function contradictionText(key: string | undefined, contradiction: Contradiction
   const when = newer.endNs === later.startNs ? 'right after that' : `at ${began}`
   const place = later.node === undefined ? '' : ` from ${later.node}`
   const seen = `A ${later.noun} that began ${when} ${isOlder ? 'still got' : 'got'} ${old}${place}`
-  return `${subject}: ${known}. ${seen}${isLost ? `, and no later answer shows ${now}` : ''}.`
+  const proof = `, which the key already held at ${seconds(held.fromNs, decimals)}, before that ${newer.noun} began`
+  return `${subject}: ${known}. ${seen}${looksOlder || namesRevisions ? '' : proof}.`
 }
 
 function sentenceOf({ results, scenario }: RunRecord, anomaly: Anomaly): string {

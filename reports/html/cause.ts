@@ -4,11 +4,11 @@
  */
 
 import type { History } from '../../harness/core/history/history.ts'
+import { registerOperation } from '../../harness/core/history/register-values.ts'
 import { headlineOf } from '../../harness/core/results/anomaly-kinds.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
 import { type Diagnosis, diagnosisRows } from '../diagnosis/diagnosis.ts'
-import { registerOperation } from '../diagnosis/register-values.ts'
 import { findingsOf } from '../findings.ts'
 import { capitalized, seconds, value, withQuotedValues } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
@@ -38,11 +38,11 @@ const MOST_OWN_LANES = 6
 const MOST_OTHERS = 2
 
 export function cause(record: RunRecord, diagnosis: Diagnosis, timings: readonly Markup[]): Markup {
-  const headline = headlineOf(diagnosis.lead.anomaly.name)
+  const headline = headlineOf(diagnosis.lead.anomaly)
   const others = findingsOf(record)
     .slice(1)
-    .filter(({ lead }) => headlineOf(lead.anomaly.name) !== headline)
-    .map(({ lead: { anomaly } }) => countingHeadline(totalsOf(record), anomaly.name) ?? headlineOf(anomaly.name))
+    .filter(({ lead }) => headlineOf(lead.anomaly) !== headline)
+    .map(({ lead: { anomaly } }) => countingHeadline(totalsOf(record), anomaly) ?? headlineOf(anomaly))
   const also = [...new Set(others)].filter((other) => other !== diagnosis.headline).slice(0, MOST_OTHERS)
   const sentences = [
     ...diagnosisRows(diagnosis).map(({ label, text }, i) =>

@@ -3,8 +3,8 @@
  * 117 at revision 118.
  */
 import type { History } from '../../harness/core/history/history.ts'
+import { registerOperation } from '../../harness/core/history/register-values.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { registerOperation } from '../diagnosis/register-values.ts'
 import { value, withQuotedValues } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { WitnessWindow } from './witness-window.ts'

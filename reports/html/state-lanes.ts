@@ -1,8 +1,8 @@
 /** Draws the lanes above a witness that show the register's value over time, and how many nodes held its log entry. */
 
+import type { RegisterValue } from '../../harness/core/history/register-values.ts'
 import type { Contradiction } from '../diagnosis/contradiction.ts'
 import type { EntryCopies } from '../diagnosis/entry-copies.ts'
-import type { RegisterValue } from '../diagnosis/register-values.ts'
 import { value } from '../format.ts'
 import { px } from './axis.ts'
 import { LANES_END } from './lane-labels.ts'

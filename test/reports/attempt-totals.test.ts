@@ -12,7 +12,7 @@ describe('the totals of directed scenarios', () => {
     const attempts = simulatedForms(['leader-crash-after-commit:small', 'minority-write-rolled-back:packets'])
     const forms = attempts.map(({ reported }) => reported)
     const [first, second] = attempts.map(writesIn)
-    const line = (writes) => `Totals: ${writes} writes acknowledged, 0 lost, 0 read stale.`
+    const line = (writes) => `Totals: ${writes} writes acknowledged, 0 lost, 0 missed by reads.`
     expect(formsTable(forms, false).split('\n')[0]).toBe(line(first + second))
     expect(formText(forms[0], false)).toContain(line(first))
     expect(guaranteesJunit(forms)).toContain(line(second))

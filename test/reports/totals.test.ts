@@ -59,10 +59,10 @@ describe('the totals', () => {
   })
 
   it.each([
-    ['F', '|-r3@7-|', '0 lost, 0 read stale'],
+    ['F', '|-r3@7-|', '0 lost, 0 missed by reads'],
     ['F', '|-r1@5-|', 'at least 2 lost; stale reads not counted separately'],
-    ['F', '|-r2@6-| |-r1@5-|', 'at least 1 lost, at least 1 read stale'],
-    ['B', '|-r1@5-| |-r3@7-|', 'acknowledged, at least 2 read stale; losses not ruled out'],
+    ['F', '|-r2@6-| |-r1@5-|', 'at least 1 lost, at least 1 missed by reads'],
+    ['B', '|-r1@5-| |-r3@7-|', 'acknowledged, at least 2 missed by reads; losses not ruled out'],
     ['B', '|-w4@6-| |-w5@7-|', 'at least 2 lost'],
     ['B', '|-w4@6-| |-w5@8-| |-r5@8-|', 'at least 1 lost'],
     ['B', '|-w4@6-| |-r3@7-|', 'at least 1 lost'],
@@ -138,7 +138,7 @@ describe('the totals', () => {
 
   it.each([
     ['write', '0 lost; stale reads not checked', 'Duplicated'],
-    ['event', '0 lost; duplicates not checked', 'Read stale'],
+    ['event', '0 lost; duplicates not checked', 'Missed by reads'],
     ['order', '0 lost; duplicates and stale reads not checked', 'no tile'],
   ])('of a %s name what could have been checked and was not, but nothing else', (noun, text, absent) => {
     const { record, history } = logRun(INTACT)

@@ -5,6 +5,7 @@
  */
 import type { Anomaly } from '../verdict.ts'
 import { ASSERTION_FAILED } from './assertion.ts'
+import { DAMAGE_HEADLINES } from './missed-write.ts'
 
 export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
 
@@ -149,9 +150,13 @@ export function severityOf(anomaly: string): number {
 
 /**
  * Returns the report headline for an anomaly. Prefer passing the anomaly to passing its name, since its checker may
- * have declared a headline.
+ * have declared a headline, and the replicas' answers may show another damage.
  */
-export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline'>): string {
-  if (typeof anomaly !== 'string') return anomaly.headline || headlineOf(anomaly.name)
-  return ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? OF_FAILURES.get(anomaly) ?? `A guarantee is broken: ${anomaly}`
+export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline' | 'replicas'>): string {
+  if (typeof anomaly === 'string')
+    return (
+      ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? OF_FAILURES.get(anomaly) ?? `A guarantee is broken: ${anomaly}`
+    )
+  const { name, headline, replicas } = anomaly
+  return headline || (replicas && replicas.damage !== 'lost' && DAMAGE_HEADLINES[replicas.damage]) || headlineOf(name)
 }

@@ -6,9 +6,10 @@
 import type { Anomaly, CheckResult } from '../verdict.ts'
 import { severityOf } from './anomaly-kinds.ts'
 import { ASSERTIONS } from './assertion.ts'
+import { isLoss, WRITE_DAMAGES } from './missed-write.ts'
 import { PROOFS } from './totals.ts'
 
-type Ranked = Pick<Anomaly, 'name' | 'wasHidden'>
+type Ranked = Pick<Anomaly, 'name' | 'wasHidden' | 'replicas'>
 
 /**
  * Orders anomalies, the worst first. Every run looks for a hidden loss, but only some look for other hidden anomalies. Those come
@@ -16,9 +17,12 @@ type Ranked = Pick<Anomaly, 'name' | 'wasHidden'>
  */
 export function byRank(a: Ranked, b: Ranked): number {
   const isExtra = ({ name, wasHidden }: Ranked) => Number(wasHidden === true && name !== 'lost-write')
+  // An anomaly whose damage is not known ranks with those that were only missed, unless its name says that it is a loss.
+  const damageOf = (each: Ranked) => WRITE_DAMAGES.indexOf(each.replicas?.damage ?? (isLoss(each) ? 'lost' : 'missed'))
   return (
     isExtra(a) - isExtra(b) ||
     severityOf(a.name) - severityOf(b.name) ||
+    damageOf(a) - damageOf(b) ||
     Number(a.wasHidden === true) - Number(b.wasHidden === true)
   )
 }

@@ -12,6 +12,12 @@ export type WriteOnReplicas = {
   readonly lacking: readonly string[]
 }
 
+/** `sentence` says what the replicas answered later, if that adds anything. */
+export type ReplicaEvidence = { readonly damage: WriteDamage; readonly sentence?: string }
+
+/** The worst damage comes first. */
+export const WRITE_DAMAGES: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
+
 export const DAMAGE_HEADLINES: Readonly<Record<WriteDamage, string>> = {
   lost: 'An acknowledged write was lost',
   'replicas-differ': 'The replicas differ',
@@ -24,4 +30,16 @@ export function damageOnReplicas({ replicas, having, lacking }: WriteOnReplicas)
   if (having.length > 0 && lacking.length > 0) return 'replicas-differ'
   if (areAll(lacking)) return 'lost'
   return areAll(having) ? 'stale' : 'missed'
+}
+
+type Named = { readonly name: string; readonly replicas?: ReplicaEvidence }
+
+/** An anomaly keeps the name of a loss even if later answers show the write, because `expect`, `known` and baselines match names. */
+export function isLoss({ name, replicas }: Named): boolean {
+  return replicas === undefined ? name === 'lost-write' || name === 'lost-element' : replicas.damage === 'lost'
+}
+
+/** Returns true if the answers show another damage than a loss, whatever the anomaly's name. */
+export function isNoLoss({ replicas }: Named): boolean {
+  return replicas !== undefined && replicas.damage !== 'lost'
 }

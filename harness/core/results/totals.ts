@@ -1,7 +1,8 @@
 /** The totals with which every result opens. They come from the `totals` that the checkers declare. */
 import { doubtsOf, isFinding } from '../doubts/doubt.ts'
-import type { CheckResult, DamageKind } from '../verdict.ts'
+import type { Anomaly, CheckResult, DamageKind } from '../verdict.ts'
 import { earlierTotals, sum } from './earlier-totals.ts'
+import { isNoLoss } from './missed-write.ts'
 import type { RunRecord } from './record.ts'
 
 /** Unless a count is exact, the true number is at least that high. `isAllowed` says that this damage breaks no guarantee of the run. */
@@ -29,6 +30,11 @@ export const PROOFS: { readonly [damage in DamageKind]: readonly string[] } = {
   stale: ['stale-read'],
 }
 
+export function proves(anomaly: Anomaly, damage: DamageKind): boolean {
+  if (damage === 'lost' && isNoLoss(anomaly)) return false
+  return anomaly.damage === damage || PROOFS[damage].includes(anomaly.name)
+}
+
 /** A lost write or a stale read may lie behind these anomalies. */
 const UNEXPLAINED = ['nonlinearizable', 'lost-update']
 
@@ -50,14 +56,12 @@ export function totalsOf(record: Judged): Totals {
   const isDoubted =
     (verdict === 'unknown' && !hasOnlyFindings(results)) ||
     isIncomplete ||
-    found.some(({ name }) => UNEXPLAINED.includes(name))
+    found.some(({ name, replicas }) => UNEXPLAINED.includes(name) || replicas?.damage === 'replicas-differ')
   const countOf = (damage: keyof typeof PROOFS, isComplete = true): Count | undefined => {
     // A checker without a verdict has proved no loss, whatever it counted.
     const count = damage === 'lost' && counted.lost && result?.verdict === 'unknown' ? 0 : counted[damage]
     // A read that misses a lost write looks stale, but that write is counted already.
-    const isProved =
-      found.some((each) => each.damage === damage || PROOFS[damage].includes(each.name)) &&
-      !(damage === 'stale' && result?.lostAtMs)
+    const isProved = found.some((each) => proves(each, damage)) && !(damage === 'stale' && result?.lostAtMs)
     if (!count && isProved) return { count: 1, isExact: false }
     if (count === undefined || (count === 0 && acknowledged === 0)) return undefined
     const isAllowed =

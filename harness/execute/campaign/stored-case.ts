@@ -29,6 +29,7 @@ import type { UserCode } from '../../plugins/import-plugin.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { circumstancesOf, judge, seenByTheRun, withInside } from '../../run/judge/judge.ts'
 import { isNamedByHidden, withoutHidden, withoutProof } from '../../run/judge/lost-write.ts'
+import { withNamedDamage } from '../../run/judge/missed-writes.ts'
 import { runFacts } from '../../run/judge/run-facts.ts'
 import { storeFailures } from '../../run/store/failures.ts'
 import { readParsed, type StoredRun } from '../../run/store/reader.ts'
@@ -104,7 +105,8 @@ function withLossOfCase(
   history: History,
   workload: Workload,
 ): RunRecord['results'] {
-  return withHiddenLoss(results, history, runFacts(scenario, workload, undefined, declared))
+  const all = withHiddenLoss(results, history, runFacts(scenario, workload, undefined, declared))
+  return withNamedDamage({ scenario, results: all }, history)
 }
 
 function replayOf(directory: string): string {

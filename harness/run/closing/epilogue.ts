@@ -6,8 +6,9 @@ import type { Task } from '../../conductor/ask.ts'
 import type { Generator } from '../../contracts/generator.ts'
 import type { WorkloadClosing } from '../../contracts/workload.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
+import { keysWrittenBy } from '../../core/history/keys-of-op.ts'
 import { type ClientOp, isFaultChange, type Op } from '../../core/history/op.ts'
-import { outageKindOf } from '../../core/outages/requests.ts'
+import { changedNothing, outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { nodesLedBy } from '../../core/roles.ts'
 import { sleep } from '../../generator/sleep.ts'
@@ -48,6 +49,7 @@ export class Epilogue {
   readonly #turns: LeaderTurns | undefined
   /** The keys that a write of unknown outcome may still change. */
   readonly #unsettled = new Set<string | undefined>()
+  readonly #acknowledged = new Set<string>()
   #hasBegun = false
   #hadFaults = false
 
@@ -75,8 +77,10 @@ export class Epilogue {
       return
     }
     this.#oldKeys.note(op)
-    if (op.type === 'info' && outageKindOf(op, { functions: this.#subject.workload.schema }) === 'write')
-      this.#unsettled.add(op.key)
+    const rules = { functions: this.#subject.workload.schema }
+    if (this.#turns === undefined || outageKindOf(op, rules) !== 'write') return
+    if (op.type === 'info') this.#unsettled.add(op.key)
+    if (op.type === 'ok' && !changedNothing(op, rules)) for (const key of keysWrittenBy(op)) this.#acknowledged.add(key)
   }
 
   /** Says what the epilogue waits for, for the status line. */
@@ -138,6 +142,7 @@ export class Epilogue {
       workersAt: (node) =>
         called.includes(node) && !system?.followsLeader ? workers.filter((worker) => called[worker] === node) : workers,
       isSettled: (key) => !this.#unsettled.has(key),
+      isAcknowledged: (key) => this.#acknowledged.has(key),
       mayBeLate: (read) => mayLag && differs(read),
       *leader() {
         const reported = newestLeader(terms?.() ?? [])

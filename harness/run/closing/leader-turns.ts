@@ -14,6 +14,7 @@ import { separate } from '../../../nemesis/families/grudge.ts'
 import type { Task } from '../../conductor/ask.ts'
 import type { Generator } from '../../contracts/generator.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
+import { valuesReadBy } from '../../core/history/keys-of-op.ts'
 import type { ClientOp, PhaseOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { WITHIN_NS } from '../../core/plan/step.ts'
@@ -37,10 +38,18 @@ export type TurnParts = {
   mayBeLate(read: ClientOp): boolean
   /** Returns true if no write of unknown outcome can still change this key. */
   isSettled(key: string): boolean
+  /** Returns true if a write to this key was acknowledged. A client may report the read of any other key as a failure. */
+  isAcknowledged(key: string): boolean
   readonly patienceNs: number
 }
 
-type TurnRead = { readonly type: ClientOp['type']; readonly mayBeLate: boolean }
+/** What the reads of a turn have shown so far. */
+type TurnReads = {
+  /** Says for each key that was returned whether its last answer may come from a replica that is catching up. */
+  readonly isLate: Map<string, boolean>
+  /** The last error for each key that no read has returned. */
+  readonly errors: Map<string, string | undefined>
+}
 
 export class LeaderTurns {
   /** The node whose turn it is. */
@@ -55,8 +64,7 @@ export class LeaderTurns {
   #cuts = 0
   /** The cut in force, and its majority. */
   #cut: { readonly fault: number; readonly side: readonly string[] } | undefined
-  /** The last completion for each key in this turn's reads. */
-  #reads: Map<string | undefined, TurnRead> | undefined
+  #reads: TurnReads | undefined
 
   constructor(parts: TurnParts, writes: FreshWrites) {
     this.#parts = parts
@@ -65,9 +73,14 @@ export class LeaderTurns {
 
   /** The caller passes each completion of the epilogue. */
   note(op: ClientOp): void {
-    // A read that fails does not end the wait, or the stale answer before it would count as a loss.
-    const mayBeLate = op.type === 'ok' ? this.#parts.mayBeLate(op) : this.#reads?.get(op.key)?.mayBeLate === true
-    this.#reads?.set(op.key, { type: op.type, mayBeLate })
+    if (this.#reads === undefined) return
+    const { isLate, errors } = this.#reads
+    for (const [key] of valuesReadBy(op)) {
+      // A read that fails does not end the wait, or the stale answer before it would count as a loss.
+      if (op.type === 'ok') isLate.set(key, this.#parts.mayBeLate(op))
+      if (isLate.has(key)) errors.delete(key)
+      else errors.set(key, op.error?.message)
+    }
   }
 
   /** `finalReads` returns the final generator, with all that it has learnt so far. */
@@ -138,24 +151,34 @@ export class LeaderTurns {
   /** Returns why the reads are incomplete, or undefined if they are not. */
   *#read(node: string, finalReads: () => Generator): Stages<string | undefined> {
     const [reader] = this.#parts.workersAt(node)
-    const reads = new Map<string | undefined, TurnRead>()
+    const reads: TurnReads = { isLate: new Map(), errors: new Map() }
+    const unreturned = () => reads.errors.keys().find((key) => this.#parts.isAcknowledged(key))
+    const waits = () => unreturned() !== undefined || reads.isLate.values().some(Boolean)
     const timeNs = yield mark({ phase: 'final', leader: node })
     const untilNs = timeNs + this.#parts.patienceNs
     // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
     const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
     this.#reads = reads
     do yield onWorkers((worker) => worker === reader, finalReads().update(healed))
-    while (reads.values().some(({ mayBeLate }) => mayBeLate) && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
+    while (waits() && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
     this.#reads = undefined
     const waited = `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s`
     // Checkers of stale reads ask only for losses, but a replica must agree with the others in the end, as in the final reads.
-    for (const [key = '', { type, mayBeLate }] of reads)
-      if (type === 'ok' && mayBeLate && this.#parts.isSettled(key))
+    for (const [key, isLate] of reads.isLate)
+      if (isLate && this.#parts.isSettled(key))
         this.doubt ??= because(
           'replica-behind',
           `as the leader, ${node} still differed from the final reads on '${key}' after ${waited}`,
         )
-    return reads.values().every(({ type }) => type === 'ok') ? undefined : 'some reads failed while it led'
+    const key = unreturned()
+    // A node that has lost its majority meanwhile is right to refuse, so it must commit once more.
+    const followers = this.#cut?.side.filter((voter) => voter !== node) ?? []
+    if (key === undefined || (yield* this.#commitOn([node, ...followers], followers)) !== undefined)
+      return reads.errors.size === 0 ? undefined : 'some reads failed while it led'
+    const sentence = `as the leader of a majority, ${node} still could not return the acknowledged key '${key}' after ${waited}`
+    const lastError = reads.errors.get(key)
+    this.doubt ??= { ...because('replica-behind', sentence), ...(lastError && { lastError }) }
+    return undefined
   }
 
   /** Returns true if the cut is confirmed. It begins before the last one ends, or the nodes that must lack a write could still get it. */

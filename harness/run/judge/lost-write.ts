@@ -13,15 +13,13 @@ export function withLostWrite(
   lost: InsideRecord['lostWrite'],
 ): readonly CheckResult[] {
   if (lost === undefined) return results
-  const renamed = (anomaly: Anomaly): Anomaly =>
-    anomaly.name === 'stale-read' && anomaly.ops.includes(lost.op)
-      ? {
-          ...anomaly,
-          name: 'lost-write',
-          formerName: anomaly.name,
-          sentence: `${anomaly.sentence}; a write was lost: ${lost.proof}`,
-        }
-      : anomaly
+  const renamed = (anomaly: Anomaly): Anomaly => {
+    const { name, sentence, ops, replicas } = anomaly
+    if (!ops.includes(lost.op) || (name !== 'stale-read' && name !== 'lost-write')) return anomaly
+    const proved = { ...anomaly, ...(replicas && { replicas: { ...replicas, damage: 'lost' as const } }) }
+    if (name === 'lost-write') return proved
+    return { ...proved, name: 'lost-write', formerName: name, sentence: `${sentence}; a write was lost: ${lost.proof}` }
+  }
   const named = results.map((result) => {
     if (!REGISTER_CHECKERS.includes(result.checker)) return result
     const { stats, totals } = result

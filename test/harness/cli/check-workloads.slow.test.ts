@@ -46,11 +46,11 @@ describe('the totals of a file', () => {
     ],
     [[...sends, [':poll [[:poll]]', '[[:poll {0 [[0 1] [1 2] [2 3]]}]]']], 0, '3 records acknowledged, 0 lost'],
     [[...sends, [':poll [[:poll]]', '[[:poll {0 [[2 3]]}]]']], 1, '3 records acknowledged, at least 2 lost'],
-    [[[':write 1'], [':read nil', '1']], 0, '1 write acknowledged, 0 lost, 0 read stale'],
+    [[[':write 1'], [':read nil', '1']], 0, '1 write acknowledged, 0 lost, 0 missed by reads'],
     [
       [[':write 1'], [':write 2'], [':read nil', '1'], [':read nil', '2']],
       1,
-      '2 writes acknowledged, at least 1 read stale; losses not checked',
+      '2 writes acknowledged, at least 1 missed by reads; losses not checked',
     ],
     [[[':push 1']], 0, 'losses, duplicates and stale reads not checked'],
   ])('count %j', async (ops, exitCode, text) => {

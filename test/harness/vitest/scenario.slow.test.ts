@@ -83,7 +83,7 @@ describe('the message of a failed scenario test', () => {
     const lines = scenarioText(record, broken.history, 'runs/x').split('\n')
     expect(lines.length).toBeLessThanOrEqual(16)
     expect(lines[0]).toBe('✗ INVALID  raft-kv · register workload · 5 nodes · seed 1')
-    expect(lines[1]).toMatch(/^Totals: .* read stale/)
+    expect(lines[1]).toMatch(/^Totals: .* missed by reads/)
     expect(lines[2]).toMatch(/^Broken: linearizability, by a /)
     const { what, why } = diagnosisOf(record, broken.history)
     expect(lines.slice(3, 5)).toEqual([`What: ${what}`, `Why: ${why}`])

@@ -2,9 +2,10 @@
  * Extracts the value that a register operation read or wrote. It understands both forms of result: `[revision, value]`
  * with the system's own revision, and the bare value.
  */
-import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
-import type { ClientOp } from '../../harness/core/history/op.ts'
-import type { Json } from '../../harness/core/json.ts'
+
+import type { Json } from '../json.ts'
+import { type History, NO_PAIR } from './history.ts'
+import type { ClientOp } from './op.ts'
 
 export type RegisterValue = { readonly value: Json; readonly revision?: number }
 
@@ -53,6 +54,7 @@ function effectOf(
   if (f !== 'cas' || !Array.isArray(value)) return undefined
   const noun = 'compare-and-set'
   const to = value[1] as Json
+  if (answer === false) return undefined
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer)) return { noun, wrote: { value: to } }
   const { applied, revision, seen } = answer as { readonly [field: string]: Json }
   if (applied === false) return seen === undefined ? undefined : { noun, saw: versionOf(seen) }
