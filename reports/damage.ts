@@ -4,9 +4,11 @@
  */
 import { type History, OP_TYPES } from '../harness/core/history/history.ts'
 import { lowerBound } from '../harness/core/lower-bound.ts'
+import { headlineOf } from '../harness/core/results/anomaly-kinds.ts'
+import { isNoLoss } from '../harness/core/results/missed-write.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { proves, type Totals, totalsOf } from '../harness/core/results/totals.ts'
-import type { DamageKind } from '../harness/core/verdict.ts'
+import type { Anomaly, DamageKind } from '../harness/core/verdict.ts'
 import { contradictionOf } from './diagnosis/contradiction.ts'
 import type { FaultView } from './fault-view.ts'
 import { count, counted, listed, seconds } from './format.ts'
@@ -18,6 +20,13 @@ import { clipped } from './visible.ts'
 const MOST_FAULTS = 3
 /** Each of these anomalies costs a few passes over the history. */
 const MOST_ANOMALIES = 10
+
+/** Returns sentences that name the damage if the anomaly's name suggests another, as `lost-write` does if the replicas differ. */
+export function otherDamageText(anomaly: Anomaly): string | undefined {
+  const { name, replicas } = anomaly
+  if (!isNoLoss(anomaly) || (name === 'stale-read' && replicas?.damage !== 'replicas-differ')) return undefined
+  return `${headlineOf(anomaly)}. ${replicas?.sentence ?? ''}`.trim()
+}
 
 /** `title` is a text such as '12 lost records'. */
 export type DamageLabel = { readonly kind: DamageKind; readonly title: string; readonly isAllowed: boolean }

@@ -16,6 +16,7 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { totalsOf } from '../harness/core/results/totals.ts'
 import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
 import { crashLines } from './crash-sentences.ts'
+import { otherDamageText } from './damage.ts'
 import { chosenSettings } from './declared.ts'
 import { findingLines, findingsIn, otherReasons, remediesFor } from './doubt-sentences.ts'
 import { counted } from './format.ts'
@@ -132,7 +133,8 @@ function caseOf(result: CheckResult, record: RunRecord): JunitCase {
   const [first] = result.anomalies
   const alone = { results: [result] }
   const [finding] = findingsIn(alone)
-  const message = (verdict === 'invalid' ? first : finding)?.sentence ?? reason ?? `verdict ${verdict}`
+  const found = verdict === 'invalid' ? first && (otherDamageText(first) ?? first.sentence) : finding?.sentence
+  const message = found ?? reason ?? `verdict ${verdict}`
   if (record.expectationMet === true) {
     return {
       name,

@@ -9,6 +9,7 @@ import { meaningOf } from '../../checkers/meanings.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 
+import { otherDamageText } from '../damage.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { actingBetween, begunFaults, type FaultView } from '../fault-view.ts'
 import { brokenKeySentences, findingsOf } from '../findings.ts'
@@ -124,9 +125,10 @@ function finding(found: DistinctAnomaly, number: number, scene: Scene, logs: rea
   const at = caughtAt(history, anomaly)
   const logged = logs.find(({ atNs }) => atNs === at)
   const meaning = meaningOf(anomaly, checkers)
+  const explanation = otherDamageText(anomaly) ?? (meaning && `${anomaly.name}: ${meaning}.`)
   return lines(
     html`<p class="sentence">${clipped(anomaly.sentence, SENTENCE_LENGTH)}</p>`,
-    meaning !== undefined && note(`${anomaly.name}: ${meaning}.`),
+    explanation !== undefined && note(explanation),
     witness(found, number, scene, window),
     number > 1 && timelineLink(anomaly),
     logLines(logged, number, number === 1),

@@ -17,8 +17,8 @@ type Ranked = Pick<Anomaly, 'name' | 'wasHidden' | 'replicas'>
  */
 export function byRank(a: Ranked, b: Ranked): number {
   const isExtra = ({ name, wasHidden }: Ranked) => Number(wasHidden === true && name !== 'lost-write')
-  // An anomaly whose damage is not known ranks with those that were only missed, unless its name says that it is a loss.
-  const damageOf = (each: Ranked) => WRITE_DAMAGES.indexOf(each.replicas?.damage ?? (isLoss(each) ? 'lost' : 'missed'))
+  // An anomaly whose damage is not known ranks with the stale ones, unless its name says that it is a loss.
+  const damageOf = (each: Ranked) => WRITE_DAMAGES.indexOf(each.replicas?.damage ?? (isLoss(each) ? 'lost' : 'stale'))
   return (
     isExtra(a) - isExtra(b) ||
     severityOf(a.name) - severityOf(b.name) ||

@@ -124,13 +124,15 @@ function disagreements({ record, history }, { headline, what, why = '', lead }) 
     ).expectationMet
   const lost = record.results.find(({ checker }) => checker === 'acknowledged-writes')?.stats.lost
   const counted = /(\d+) of .* were lost/.exec(headline.replaceAll('\u202f', ''))
-  const saysLost = /write was lost|writes were lost|no later answer shows/.test(`${headline} ${what} ${why}`)
+  const saysLost = /write was lost|writes were lost|No later answer shows/.test(`${headline} ${what} ${why}`)
   const words = new Set(`${headline} ${what} ${why}`.split(' '))
   const cut = [...text.replace(/\n {2}(?!what|why)\w.*/s, '').matchAll(/(\S+)…/g)]
   return Object.entries({
     'the headline is not that of the first name': lead.anomaly.isolation
       ? !headline.replaceAll(' ', '-').includes(`:-${named[0]}`)
-      : !(counted ? named[0].startsWith('lost') : headline === headlineOf(named[0] ?? '')),
+      : !(counted
+          ? named[0].startsWith('lost')
+          : headline === headlineOf(lead.anomaly.name === named[0] ? lead.anomaly : (named[0] ?? ''))),
     'the headline miscounts the losses': counted && lost !== undefined && Number(counted[1]) !== lost,
     'a name does not satisfy --expect': !named.every(meets),
     'a lost write has another name': saysLost && !named.some((name) => ['lost-write', 'lost-element'].includes(name)),

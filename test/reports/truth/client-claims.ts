@@ -44,13 +44,12 @@ function doer(operations, text) {
   return who(operations, text).find((op) => text.includes(` ${did(op)} on `))
 }
 
-function contradiction(run, key, [noun, value, answered], [laterNoun, began, got, old, node, gone]) {
+function contradiction(run, key, [noun, value, revision, answered], [laterNoun, began, got, old, oldRevision, node]) {
   const all = ofKey(run, key)
   const firsts = all.filter((op) => answered.is(op.end) && (noun ? op.f === NOUN[noun] && op.saw : op.wrote) === value)
   const laters = all.filter(
     (op) => op.f === NOUN[laterNoun] && (began ?? answered).is(op.start) && op.node === node && op.saw === old,
   )
-  const isShownAfter = ({ done }) => all.some((op) => op.done > done && [shown(op), op.replaced].includes(value))
   const wasThereBefore = ({ call }) => old === null || all.some((op) => op.call < call && tries(op, old))
   return firsts.some((first) =>
     laters.some(
@@ -60,13 +59,23 @@ function contradiction(run, key, [noun, value, answered], [laterNoun, began, got
         first.done < later.call &&
         later.revision < first.revision &&
         (got === 'got' || wasThereBefore(first)) &&
-        (gone === undefined || (gone === value && !isShownAfter(later))),
+        // A value that looks newer needs the revisions.
+        (revision === undefined ? old < value : first.revision === revision && later.revision === oldRevision),
     ),
   )
 }
 
+/** Returns the operations that show the value, and that ended after the first read of the example's witness that lacks it began. */
+function showingLater(run, value) {
+  const all = ofKey(run, run.lead.key)
+  const has = (op) => [op.saw, op.replaced].includes(value) || (op.f === 'read-list' && op.result?.[1].includes(value))
+  const write = all.find((op) => op.outcome === 'ok' && (op.value === value || op.wrote === value))
+  const missing = all.find((op) => run.witnesses.includes(op.call) && op.call > write.done && !has(op))
+  return all.filter((op) => op.done > missing.call && has(op))
+}
+
 const LATER =
-  'A {read|compare-and-set} that began [at {time}][right after that] {still got|got} {value} from {node}[, and no later answer shows {value}]'
+  'A {read|compare-and-set} that began [at {time}][right after that] {still got|got} {value}[ (revision {int})] from {node}'
 const MISSED =
   "key '{word}': revision {int} was acknowledged to {who}, but {who}, which began after that, {made|saw} revision {int}[ (the last of {int} that missed it)]; "
 const IGNORED =
@@ -93,11 +102,17 @@ function missed(run, [key, revision, writer, misser, verb, older, count = 1], is
 }
 
 const REGISTER_CLAIMS = [
-  claim(`Key {word}: the write of {value} was acknowledged at {time}. ${LATER}`, (run, key, value, time, ...later) =>
-    contradiction(run, key, [undefined, value, time], later),
+  claim(
+    `Key {word}: the write of {value}[ (revision {int})] was acknowledged at {time}. ${LATER}`,
+    (run, key, ...parts) => contradiction(run, key, [undefined, ...parts.slice(0, 3)], parts.slice(3)),
   ),
-  claim(`Key {word}: a {read|compare-and-set} returned {value} by {time}. ${LATER}`, (run, key, ...parts) =>
-    contradiction(run, key, parts.slice(0, 3), parts.slice(3)),
+  claim(
+    `Key {word}: a {read|compare-and-set} returned {value}[ (revision {int})] by {time}. ${LATER}`,
+    (run, key, ...parts) => contradiction(run, key, parts.slice(0, 4), parts.slice(4)),
+  ),
+  claim('No later answer shows {value}', (run, value) => showingLater(run, value).length === 0),
+  claim('Later, {nodes} returned {value}', (run, nodes, value) =>
+    nodes.every((node) => showingLater(run, value).some((op) => op.node === node)),
   ),
   claim(
     "key '{word}': {deed}, although {deed} before that began; it should have seen {value} at revision {int} or later",

@@ -99,7 +99,7 @@ describe('the report of a failing run', () => {
       'says that no answer shows a write that one shows',
       'a partition of the majority',
       /(got \d+ from n\d)\./,
-      '$1, and no later answer shows 154.',
+      '$1. No later answer shows 154.',
     ],
     ['dates a fault from when it was due', 'commit-old-term-by-count', /From [\d.]+ s/, 'From 3.819 s'],
     [

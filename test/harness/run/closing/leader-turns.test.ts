@@ -10,6 +10,7 @@ import { portsNeeded } from '../../../../harness/run/run-scenario.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../../nemesis/index.ts'
+import { diagnosisOf } from '../../../../reports/diagnosis/diagnosis.ts'
 import { chartData } from '../../../../reports/html/charts/chart-data.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 import { sickSystem } from '../../../support/sick-store/hosts.ts'
@@ -112,10 +113,11 @@ describe('a follower that never led during the faults', () => {
     ['rw-register', 'lost-write', inTransactions(() => null)],
     ['bank', 'lost-write', inTransactions(() => null)],
   ])('is found in the workload %s by a %s, which names it', async (workload, name, damage) => {
-    const { verdict, anomalies, record } = await runOn(damage, { workload })
+    const { verdict, anomalies, record, history } = await runOn(damage, { workload })
     expect(record.leaders.map(({ leader }) => leader)).not.toContain('n3')
     expect(verdict).toBe('invalid')
     expect(anomalies).toContainEqual(expect.objectContaining({ name, cause: expect.stringContaining(NAMED) }))
+    expect(diagnosisOf(record, history).headline).toMatch(name === 'garbage-read' ? /nobody/ : /^The replicas differ/)
     expect(record.confirmation.twin.filter(({ opinion }) => opinion !== 'agrees')).toEqual([])
   })
 
@@ -144,6 +146,29 @@ describe('a follower that never led during the faults', () => {
       ledMs > 500 && ledMs < 3_000 ? FAILS : [revision, items.slice(ledMs < 4_000 ? 1 : 0)],
     )
     expect(await runOn(late, STALE)).toMatchObject({ anomalies: [], notChecked: [] })
+  })
+
+  it.each([
+    ['register', onFirstKey(() => FAILS)],
+    ['append', ({ value }) => (value.every(([f]) => f === 'r') ? { ...FAILS, value } : undefined)],
+  ])('is behind in the workload %s if it cannot return an acknowledged key as the leader', async (workload, damage) => {
+    const { verdict, record } = await runOn(damage, { workload })
+    const sentence = expect.stringMatching(/n3 still could not return the acknowledged key '\w+' after a wait of \d+ s/)
+    expect(verdict).toBe('unknown')
+    expect(record.doubts).toEqual([{ code: 'replica-behind', sentence, lastError: 'the replica is broken' }])
+  })
+
+  it('passes if its reads fail for less than the recovery time', async () => {
+    const failsAtFirst = onFirstKey((_, ledMs) => (ledMs < 4_000 ? FAILS : undefined))
+    expect(await runOn(failsAtFirst)).toMatchObject({ verdict: 'valid', notChecked: [] })
+  })
+
+  it('is not blamed if it no longer commits either', async () => {
+    const stops = ({ f, value }, _, ledMs) =>
+      f === 'read' || ledMs > 2_000 ? { ...FAILS, type: 'info', value } : undefined
+    const { record, notChecked } = await runOn(stops)
+    expect(notChecked).toContainEqual(expect.stringContaining("n3's own replica, because some reads failed"))
+    expect(record.doubts ?? []).not.toContainEqual(expect.objectContaining({ code: 'replica-behind' }))
   })
 
   it('must agree with the final reads in the end, even where the checkers ask only for losses', async () => {
@@ -184,7 +209,6 @@ describe('a replica is listed as not checked', () => {
       {},
       "n3's own replica, because no write",
     ],
-    ['if it answers no read as the leader', onFirstKey(() => FAILS), {}, "n3's own replica, because some reads failed"],
   ])('%s', async (_, damage, options, why) => {
     const { verdict, notChecked } = await runOn(damage, options)
     expect([verdict, notChecked]).toEqual(['valid', [expect.stringContaining(why)]])
