@@ -48,6 +48,7 @@ export function remarkOn(totals: Totals, damage: keyof typeof PROOFS): string | 
   const { unread, lost, readBack } = totals
   if (damage === 'lost' && unread) return `${count(unread)} ${lost?.count ? 'more ' : ''}not read at the end`
   if (damage === 'lost' && readBack && !lost?.count) return `${count(readBack)} read back`
+  if (damage === 'stale' && lost?.count && totals.stale?.count === 0) return 'apart from the lost ones'
   return totals[damage]?.isAllowed && 'allowed'
 }
 

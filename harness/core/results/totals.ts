@@ -80,7 +80,8 @@ export function totalsOf(record: Judged): Totals {
     lost: areAllLost ? { count: missing, isExact: true } : proved,
     unread: areAllLost ? 0 : Math.max(0, Math.min(unread, missing - (proved?.count ?? 0))),
     duplicated: countOf('duplicated'),
-    stale: countOf('stale'),
+    // Reads have missed the lost writes too, but checkers count each write only once.
+    stale: countOf('stale', !proved?.count),
   }
 }
 
