@@ -1,7 +1,6 @@
 /** A verdict is a checker's conclusion about a run. An unknown verdict never counts as a pass. */
 import { type Doubt, type Doubting, doubting } from './doubts/doubt.ts'
 import type { Json } from './json.ts'
-import type { ReplicaEvidence } from './results/missed-write.ts'
 import type { WatchWitness } from './watch.ts'
 
 export type Verdict = 'valid' | 'invalid' | 'unknown'
@@ -43,6 +42,12 @@ export type Anomaly = {
   readonly meaning?: string
   readonly headline?: string
   readonly damage?: DamageKind
+}
+
+/** `sentence` says what the replicas answered later, if that adds anything. */
+export type ReplicaEvidence = {
+  readonly damage: 'lost' | 'replicas-differ' | 'stale' | 'missed'
+  readonly sentence?: string
 }
 
 export type FailedAssertion = {

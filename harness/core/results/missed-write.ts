@@ -1,6 +1,7 @@
 /** Names the damage behind a read that missed an acknowledged write. Runs and attempts use this one rule. */
+import type { ReplicaEvidence } from '../verdict.ts'
 
-export type WriteDamage = 'lost' | 'replicas-differ' | 'stale' | 'missed'
+export type WriteDamage = ReplicaEvidence['damage']
 
 /**
  * Says which replicas showed the write after they had caught up. A replica counts only if nothing may have overwritten the write by the
@@ -11,9 +12,6 @@ export type WriteOnReplicas = {
   readonly having: readonly string[]
   readonly lacking: readonly string[]
 }
-
-/** `sentence` says what the replicas answered later, if that adds anything. */
-export type ReplicaEvidence = { readonly damage: WriteDamage; readonly sentence?: string }
 
 /** The worst damage comes first. */
 export const WRITE_DAMAGES: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']

@@ -2,7 +2,6 @@
  * A checker judges the history up to the first answers that break its guarantee. This file then names the damage from all stored answers,
  * including those of the closing phase and of the leaders' turns. It never changes a verdict.
  */
-import { doubtsOf } from '../../core/doubts/doubt.ts'
 import { beforeClosing } from '../../core/history/before-closing.ts'
 import type { History } from '../../core/history/history.ts'
 import type { KeyAccess } from '../../core/history/key-accesses.ts'
@@ -26,8 +25,8 @@ type Evidence = {
   readonly whole: History
   readonly answers: ReplicaAnswers
   readonly servers: number
-  /** Until the run has waited for the replicas, one that lacks a write may only be late. */
-  readonly hasWaited: boolean
+  /** Until the replicas have caught up, one that lacks a write may only be late. */
+  readonly isCaughtUp: boolean
 }
 
 /** `missing` began after `write` was acknowledged, and shows an older state. It is a write if it got a revision that is too low. */
@@ -48,11 +47,18 @@ export function withNamedDamage({ scenario, results, closing }: Judged, whole: H
       results.some(({ stats }) => stats['model'] === 'list-append'),
     ),
     servers: serverCount(scenario),
-    hasWaited: closing?.served !== undefined || doubtsOf({ results }).some(({ code }) => code === 'replica-behind'),
+    isCaughtUp: haveCaughtUp({ results, closing }),
   }
   const named = results.map((result) => (isOpen(result) ? namedResult(result, evidence) : result))
   const differ = named.some(({ anomalies }) => anomalies.some(({ replicas }) => replicas?.damage === 'replicas-differ'))
   return differ ? named.map(withoutAdviceToWait) : named
+}
+
+/** A replica whose position in the log stayed behind has not caught up. One whose answers alone stayed behind has had its time. */
+function haveCaughtUp({ results, closing }: Omit<Judged, 'scenario'>): boolean {
+  const behind = results.filter(({ doubts = [] }) => doubts.some(({ code }) => code === 'replica-behind'))
+  if (behind.some(({ checker }) => checker !== CLOSING_CHECKER && !CHECKERS.includes(checker))) return false
+  return closing?.served !== undefined || behind.length > 0
 }
 
 function isOfAnswers({ name, whiteBox }: Anomaly): boolean {
@@ -80,12 +86,12 @@ function namedResult(result: CheckResult, evidence: Evidence): CheckResult {
 }
 
 function namedAnomaly(anomaly: Anomaly, evidence: Evidence): Anomaly {
-  const { answers, hasWaited, whole } = evidence
+  const { answers, isCaughtUp, whole } = evidence
   const miss = MISSES.includes(anomaly.name) ? missOf(anomaly, answers.accesses.of(anomaly.key)) : undefined
   const fate = miss && fateOf(anomaly, miss, evidence)
   // A proof by revisions assumes that all replicas count alike, so any key can refute it. A proof by reads concerns only its own key.
   const isOfReads = isLoss(anomaly) && anomaly.key !== undefined && miss?.missing.kind !== 'write'
-  const mayDiffer = hasWaited && fate?.isGone !== true
+  const mayDiffer = isCaughtUp && fate?.isGone !== true
   const difference = mayDiffer && (isOfReads ? answers.differenceOn(anomaly.key) : answers.anyDifference(anomaly.key))
   const replicas = difference ? ({ damage: 'replicas-differ', sentence: difference.sentence } as const) : fate?.replicas
   if (replicas === undefined) return anomaly
@@ -142,12 +148,12 @@ function damageAmong(reads: readonly KeyAccess[], write: KeyAccess, all: readonl
 
 /** Names the damage of this one write. `isGone` says that every replica lacks it in the end. */
 function fateOf(anomaly: Anomaly, { write, missing, all }: Miss, evidence: Evidence) {
-  const { answers, hasWaited } = evidence
+  const { answers, isCaughtUp } = evidence
   const last = answers.atTheEnd(anomaly.key)
   const later = all.filter(({ call, end }) => call !== missing.call && end > missing.call && end !== Infinity)
   const showing = answers.lastOfEach(later.filter((each) => each.kind === 'read' && shows(each, write)))
   const isShown = showing.length > 0 || later.some(({ replaced }) => replaced === write.value)
-  const isGone = damageAmong(last, write, all, evidence) === 'lost' && (hasWaited || isLoss(anomaly))
+  const isGone = damageAmong(last, write, all, evidence) === 'lost' && (isCaughtUp || isLoss(anomaly))
   const isProved = isLoss(anomaly) && (missing.kind === 'write' || !showing.some(({ call }) => call > missing.call))
   // A replica that showed the write again had it, even if a newer write has replaced it since.
   const isKept =

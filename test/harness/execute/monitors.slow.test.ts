@@ -83,7 +83,7 @@ describe('what clients saw', () => {
     expect(brokenIn(record)).toContain('durability')
     expect(record.expectationMet).toBe(true)
     expect(diagnosisOf(record, history).names).toEqual(['stale-read'])
-    expect(indexRow(['a', 'b'], record).found).toBe('A client read an old value')
+    expect(indexRow(['a', 'b'], record).found).toBe('A read missed an acknowledged write')
   })
 
   it('must have been checked, because monitors alone make no run valid', async () => {

@@ -102,6 +102,11 @@ describe('a write that a read missed', () => {
     expect(judged(`${WRITES}; ${finals(2, 2, 1)}`, { hasWaited: false }).headline).toBe(MISSED)
   })
 
+  it('may be on a replica that is only late, if its position stayed behind', () => {
+    const more = [undecided('recovery', because('replica-behind', 'n3 has applied 1 of 2 entries'))]
+    expect(judged(`${WRITES}; ${finals(2, 2, 1)}`, { more }).headline).toBe(MISSED)
+  })
+
   it('is renamed if it is lost, so that a known stale read does not accept it', () => {
     const { lead, record } = judged(`${WRITES}; ${finals(1, 1, 2)}; ${turns(1, 1, 1)}`)
     expect(lead.anomaly).toMatchObject({ name: 'lost-write', formerName: 'stale-read' })
