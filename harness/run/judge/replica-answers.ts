@@ -90,7 +90,8 @@ function answersText(answers: readonly KeyAccess[], stateOf: (answer: KeyAccess)
       : `it ${elementsOf(answer.value).has(odd) ? 'with' : 'without'} the element ${valueText(odd)}`
   const byNode = answers.toSorted((a, b) => String(a.node).localeCompare(String(b.node)))
   const groups = [...Map.groupBy(byNode, odd === undefined ? stateOf : textOf).values()]
-  return groups.map((same) => `${nodesOf(same)} returned ${textOf(same[0] as KeyAccess)}`).join(', but ')
+  const [first, ...others] = groups.map((same) => `${nodesOf(same)} returned ${textOf(same[0] as KeyAccess)}`)
+  return `${first}, but ${listed(others)}`
 }
 
 /** A write of unknown outcome may take effect at any time, even between two final reads. */

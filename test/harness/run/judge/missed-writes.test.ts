@@ -66,6 +66,12 @@ describe('a write that a read missed', () => {
   it.each([
     ['no replica has it', LOST, `${WRITES}; ${finals(1, 1, 1)}`, 'No later answer shows 2.'],
     ['some replicas have it', DIFFER, `${WRITES}; ${finals(2, 2, 1)}`, 'n1 and n2 returned 2, but n3 returned 1.'],
+    [
+      'all replicas differ',
+      DIFFER,
+      `${WRITES}; ${finals(2, 1, 'null')}`,
+      'but n2 returned 1 and n3 returned no value.',
+    ],
     ['all replicas have it', STALE, `${WRITES}; n2 r 1; ${finals(2, 2, 2)}`, 'Later, n1, n2 and n3 returned 2.'],
     ['it was overwritten', MISSED, `${WRITES}; n2 r 1; n3 w 3; ${finals(3, 3, 3)}`, 'still got 1 from n2.'],
     ['a replica gave no answer', MISSED, `${WRITES}; n3 r 1; ${finals(2, 2)}`, 'Later, n1 and n2 returned 2.'],
