@@ -25,6 +25,8 @@ export type Anomaly = {
   readonly key?: string
   /** Sentences on whether the client or the server is at fault, if the checker can say anything about that. */
   readonly cause?: string
+  /** What all stored answers say about the damage, which may be other than the name suggests. */
+  readonly replicas?: ReplicaEvidence
   /** True if the anomaly was found with evidence from inside the system, rather than from what clients saw. */
   readonly whiteBox?: boolean
   /** The details of a transaction isolation anomaly. */
@@ -40,6 +42,12 @@ export type Anomaly = {
   readonly meaning?: string
   readonly headline?: string
   readonly damage?: DamageKind
+}
+
+/** `sentence` says what the replicas answered later, if that adds anything. */
+export type ReplicaEvidence = {
+  readonly damage: 'lost' | 'replicas-differ' | 'stale' | 'missed'
+  readonly sentence?: string
 }
 
 export type FailedAssertion = {

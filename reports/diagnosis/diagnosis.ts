@@ -70,7 +70,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const copies = record.inside === undefined || write === undefined ? undefined : entryCopies(record.inside, write)
   const ofCode: CodeAdvice | undefined =
     ownCodeCause(record, history, lead.anomaly) ?? lostEventCause(record, lead.anomaly.name)
-  const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly.name)
+  const counted = serviceHeadline(record, worst.anomaly.name) ?? countingHeadline(totalsOf(record), worst.anomaly)
   return {
     headline: counted ?? (lead === worst ? ofCode?.headline : undefined) ?? headlineOf(worst.anomaly),
     isExample: counted !== undefined,

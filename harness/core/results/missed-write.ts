@@ -1,6 +1,7 @@
 /** Names the damage behind a read that missed an acknowledged write. Runs and attempts use this one rule. */
+import type { ReplicaEvidence } from '../verdict.ts'
 
-export type WriteDamage = 'lost' | 'replicas-differ' | 'stale' | 'missed'
+export type WriteDamage = ReplicaEvidence['damage']
 
 /**
  * Says which replicas showed the write after they had caught up. A replica counts only if nothing may have overwritten the write by the
@@ -11,6 +12,9 @@ export type WriteOnReplicas = {
   readonly having: readonly string[]
   readonly lacking: readonly string[]
 }
+
+/** The worst damage comes first. */
+export const WRITE_DAMAGES: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
 
 export const DAMAGE_HEADLINES: Readonly<Record<WriteDamage, string>> = {
   lost: 'An acknowledged write was lost',
@@ -24,4 +28,16 @@ export function damageOnReplicas({ replicas, having, lacking }: WriteOnReplicas)
   if (having.length > 0 && lacking.length > 0) return 'replicas-differ'
   if (areAll(lacking)) return 'lost'
   return areAll(having) ? 'stale' : 'missed'
+}
+
+type Named = { readonly name: string; readonly replicas?: ReplicaEvidence }
+
+/** An anomaly keeps the name of a loss even if later answers show the write, because `expect`, `known` and baselines match names. */
+export function isLoss({ name, replicas }: Named): boolean {
+  return replicas === undefined ? name === 'lost-write' || name === 'lost-element' : replicas.damage === 'lost'
+}
+
+/** Returns true if the answers show another damage than a loss, whatever the anomaly's name. */
+export function isNoLoss({ replicas }: Named): boolean {
+  return replicas !== undefined && replicas.damage !== 'lost'
 }
