@@ -10,6 +10,8 @@ export type Row = {
   readonly label: string
   readonly text: string
   readonly isOptional?: boolean
+  /** A command is not wrapped, so that it can be copied. */
+  readonly isCommand?: boolean
   /** A valid result leaves this row to `--verbose` and the page. Never set it on a warning, or on a limit of what was tested. */
   readonly isDetail?: boolean
 }
@@ -20,7 +22,10 @@ export function fitRows(
   width: number,
   height: number,
 ): readonly { readonly label: string; readonly lines: readonly string[] }[] {
-  const fitted = rows.map((row) => ({ ...row, lines: wrapped(clipped(visibleLine(row.text), LONGEST_ROW), width) }))
+  const fitted = rows.map((row) => {
+    const text = clipped(visibleLine(row.text), LONGEST_ROW)
+    return { ...row, lines: row.isCommand ? [text] : wrapped(text, width) }
+  })
   const optional = fitted.filter(({ isOptional }) => isOptional).sort((a, b) => b.lines.length - a.lines.length)
   for (const row of optional)
     if (fitted.flatMap(({ lines }) => lines).length > height) fitted.splice(fitted.indexOf(row), 1)

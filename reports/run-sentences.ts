@@ -55,10 +55,6 @@ export function againCommand({ replay }: Pick<RunRecord, 'replay'>, folder: stri
   return folder === undefined || start === undefined ? replay : start + quoted(folder)
 }
 
-export function shrinkCommand(folder: string | undefined): string {
-  return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
-}
-
 /** Returns the checkers' results, except those on the plan's assertions and on whether fault injection worked, which have their own place. */
 function checksOf({ results }: Pick<RunRecord, 'results'>): readonly CheckResult[] {
   return results.filter(({ checker }) => ![PLAN_CHECKER, NEMESIS_CHECKER, LENGTH_CHECKER, ASSERTIONS].includes(checker))

@@ -33,6 +33,7 @@ import {
   isExpected,
   rankedIn,
 } from '../core/results/expectation.ts'
+import { assertionWords } from '../core/results/finding.ts'
 import { byRank, consequencesOfLoss } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
@@ -154,10 +155,9 @@ function formerNamesOf(anomalies: readonly Named[]): Pick<JudgedRun, 'formerName
   return pairs.length === 0 ? {} : { formerNames: Object.fromEntries(pairs) }
 }
 
-/** Times and nodes differ from seed to seed, and an edit of the plan moves its lines, so only the words of a message identify it. */
 function assertionsOf(records: readonly CheckedRecord[]): Pick<JudgedRun, 'assertions'> {
   const failed = records.flatMap(({ results }) => assertionsIn(results))
-  const words = failed.map(({ message }) => clipped(message.replaceAll(/-?\d+(\.\d+)?/g, '#'), LONGEST_SENTENCE))
+  const words = failed.map((assertion) => clipped(assertionWords(assertion), LONGEST_SENTENCE))
   return words.length === 0 ? {} : { assertions: [...new Set(words)] }
 }
 

@@ -24,7 +24,7 @@ import { capitalized, count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking } from '../plan-steps.ts'
+import { hasFaults, isPlanInDoubt, isWorthShrinking, shrinkCommand } from '../plan-steps.ts'
 import {
   againCommand,
   effortText,
@@ -32,7 +32,6 @@ import {
   foundInstead,
   guaranteesOf,
   runFacts,
-  shrinkCommand,
   skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,

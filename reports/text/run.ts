@@ -31,7 +31,15 @@ import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { sweepRows } from '../log-points.ts'
 import { outageRows } from '../outage-sentences.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking, momentsText, NOTABLE_NS, stepSummary } from '../plan-steps.ts'
+import {
+  hasFaults,
+  isPlanInDoubt,
+  isWorthShrinking,
+  momentsText,
+  NOTABLE_NS,
+  shrinkCommand,
+  stepSummary,
+} from '../plan-steps.ts'
 import { quoteRows } from '../quote-sentences.ts'
 import { riskReport, trialSentence } from '../risk-sentences.ts'
 import {
@@ -46,7 +54,6 @@ import {
   outcomeOf,
   outcomeText,
   runFacts,
-  shrinkCommand,
   skippedChecks,
   stoppedLines,
   VERDICT_SYMBOL,

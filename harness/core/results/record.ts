@@ -29,6 +29,7 @@ import type { LogPointsRecord } from './log-points.ts'
 import type { LogQuote } from './log-quote.ts'
 import type { RiskTrials, RiskWarnings } from './risks.ts'
 import type { AppLosses, ServiceRecord } from './service.ts'
+import type { ShrinkCounts } from './shrunk-plan.ts'
 import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { RunTimings } from './timings.ts'
 
@@ -187,6 +188,8 @@ export type RunRecord = {
   readonly risks?: RiskWarnings
   /** The table of `--nemesis risks`. Of its runs, only the one that gives the verdict has it. */
   readonly riskTrials?: RiskTrials
+  /** What `ordeal shrink` learned from its tries. Only the small run that it keeps has this. */
+  readonly shrunk?: ShrinkCounts
   /** How often the user's client programs crashed or were replaced. It is absent if the run had none. */
   readonly clientPrograms?: ClientPrograms
   /** What the stand-in for EventBridge did. It is absent if the run had none. */
@@ -235,6 +238,7 @@ export const CIRCUMSTANCES = [
   'limitsReached',
   'warnings',
   'riskTrials',
+  'shrunk',
   'steps',
   'waits',
   'links',

@@ -2,8 +2,28 @@
 
 export type PlanSize = { readonly faults: number; readonly timeNs: number }
 
-/** A hit is a run that showed the anomaly. */
+/** A hit is a run that showed the finding. */
 export type HitCount = { readonly hits: number; readonly tries: number }
+
+/** A fault or a setting of the small plan, with the runs of that plan in which only this part was left out. */
+export type PartCount = {
+  readonly kind: 'fault' | 'setting'
+  /** A text such as 'kill leader at 2 s' or 'snapshots=often'. */
+  readonly text: string
+  readonly without: HitCount
+}
+
+/** The experiment that says what a finding needs. */
+export type ShrinkCounts = {
+  /** The name of the finding. */
+  readonly finding: string
+  readonly isSimulated: boolean
+  /** The runs of the small plan. */
+  readonly runs: HitCount
+  readonly parts: readonly PartCount[]
+  /** What the original run had, and the small plan has not. */
+  readonly removed: { readonly faults: number; readonly settings: readonly string[] }
+}
 
 export type ShrunkPlan = {
   /** The folder of the run that was shrunk. */
