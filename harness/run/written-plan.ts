@@ -22,7 +22,7 @@ export type Exactly = Pick<RunRecord, 'steps'> & {
 }
 
 /** In a replay, a line may come this much later than it did in the run, since elections take a random time. */
-const LINE_SLACK_NS = 3e9
+export const LINE_SLACK_NS = 3e9
 
 type Ops = { planned: FaultOp; applied?: FaultOp; healed?: FaultOp }
 type Fields = { readonly [name: string]: Json }

@@ -128,7 +128,7 @@ export function prepareRun(
   plugins: readonly UserCode[],
 ): PreparedRun {
   const { own, plans, code, planFiles } = faults
-  const { attached, producers } = scenario
+  const { attached, producers, skippedFaults: skipped } = scenario
   return {
     // The scenario is stored with the run, so the secrets in its commands give way to placeholders.
     scenario: {
@@ -138,7 +138,7 @@ export function prepareRun(
       ...(producers && { producers: producers.map(commandWithoutSecrets) }),
     },
     ...parts,
-    faultPlans: [...plans.values()].map(({ plan }) => plan),
+    faultPlans: [...plans.values()].map(({ plan }) => (skipped ? { ...plan, skipped } : plan)),
     nemeses: code,
     familyFiles: [...own].flatMap(([path, families]) => (families.length === 0 ? [] : path)),
     planFiles,

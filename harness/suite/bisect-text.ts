@@ -3,13 +3,16 @@
 import { counted, wrapped } from '../../reports/format.ts'
 import { table } from '../../reports/text/table.ts'
 import type { Failure } from '../core/results/suite-result.ts'
+import type { Verdict } from '../core/verdict.ts'
 import type { Bisection, Boundary, Certainty, TestedVersion } from './bisection.ts'
 
 /** The bisection of one run or scenario over the versions of one release branch. */
 export type Search = Bisection & {
   readonly subject: string
   readonly branch: string
-  /** For each failing version, the cause and the folder of its most recent invalid run. */
+  /** If set, `invalid` also counts runs of another verdict that showed the finding, such as an exit or a crash. */
+  readonly hasOtherVerdicts?: true
+  /** For each failing version, the cause and the folder of its most recent failed run. */
   readonly failures: { readonly [version: string]: Failure & { readonly folder: string } }
   /**
    * For each version, why its last inconclusive run counted as neither valid nor invalid, such as an environment error
@@ -28,7 +31,7 @@ export function searchText(search: Search, { confidence, rate, maxAttempts }: Ce
   const attempts = needed > maxAttempts ? 'more attempts than --max-attempts' : counted(needed, 'valid attempt')
   const lines = [
     `${subject}${branch === '' ? '' : `, branch ${branch}`}`,
-    table(versions.map(rowOf)).trimEnd(),
+    table(versions.map((tested) => rowOf(tested, search))).trimEnd(),
     `  To pass: ${attempts} (confidence ${confidence} at ${rate === undefined ? measured : 'the given'} reproduction rate)`,
     ...undecided.map(
       ({ version }) => `  ${version} is undecided: ${obstacles[version] ?? 'it reached --max-attempts'}`,
@@ -41,9 +44,13 @@ export function searchText(search: Search, { confidence, rate, maxAttempts }: Ce
   return `${lines.join('\n')}\n\n`
 }
 
-function rowOf(tested: TestedVersion): readonly string[] {
+export function outcomeWord(verdict: Verdict, hasOtherVerdicts = false): string {
+  return verdict === 'invalid' && hasOtherVerdicts ? 'failed' : verdict
+}
+
+function rowOf(tested: TestedVersion, { hasOtherVerdicts }: Search): readonly string[] {
   const counts = (['invalid', 'valid', 'unknown'] as const).flatMap((verdict) =>
-    tested[verdict] > 0 ? `${tested[verdict]} ${verdict}` : [],
+    tested[verdict] > 0 ? `${tested[verdict]} ${outcomeWord(verdict, hasOtherVerdicts)}` : [],
   )
   return [`${SYMBOL[tested.state]} ${tested.version}`, tested.state, counts.join(', ')]
 }

@@ -3,6 +3,7 @@
 import { inspect } from 'node:util'
 import { chosenSettings } from '../../reports/declared.ts'
 import { assignmentsOf } from '../core/configuration.ts'
+import { isCrashName } from '../core/crash.ts'
 import { UsageError } from '../core/errors.ts'
 import type { Typed } from '../core/option-kinds.ts'
 import type { NamedRow } from '../core/option-rows.ts'
@@ -19,7 +20,9 @@ import type { Fields } from './cell-options.ts'
 const LEFT_OUT = ['expect', 'sameImage', 'stopOnViolation', 'name', 'time', 'nemesis', 'set']
 
 /** Returns the test's source, or undefined if the run needs an option that tests lack, such as `--attach`. */
-export function regressionTest(scenario: Scenario, { anomaly, plan, file }: ShrunkPlan): string | undefined {
+export function regressionTest(scenario: Scenario, { anomaly, plan, file, skipped }: ShrunkPlan): string | undefined {
+  // A plan with an assertion is a test already.
+  if (skipped !== undefined) return undefined
   const kept = inReplayOrder(replayOptions(scenario)).filter(([{ name }]) => !LEFT_OUT.includes(name))
   if (kept.some(([row]) => !row.in.includes('run()'))) return undefined
   const given = assignmentsOf(scenario.configuration?.set ?? scenario.settings)
@@ -31,6 +34,7 @@ export function regressionTest(scenario: Scenario, { anomaly, plan, file }: Shru
   const options = {
     ...Object.fromEntries(kept.map(([row, typed]) => [row.key, valueInCode(row, typed)])),
     ...(settings.length > 0 && { settings: parseSettings(settings) }),
+    ...(isCrashName(anomaly.name) && { failOnCrash: true }),
     nemesis: families.length === 0 ? steps : { ...steps, families },
   }
   const args = [`has no ${anomaly.name}`, options].map((each) =>

@@ -56,7 +56,7 @@ export async function bisect(args: readonly string[], options: BisectOptions): P
     const runners = new Map<string, Runner>()
     for (const each of list) {
       const tested = images === undefined ? { version: each } : { image: each }
-      runners.set(each, { ...(await runnerOf(subjectName, given, tested, trustPlugins)), ...seeded })
+      runners.set(each, { ...(await runnerOf(subjectName, given, tested, trustPlugins, anomaly)), ...seeded })
     }
     subjects.push({ name: subjectName ?? 'run', runners })
   }

@@ -1,4 +1,4 @@
-/** `ordeal shrink` reduces an invalid run or case to a small one in which the same checker still finds the same anomaly. */
+/** `ordeal shrink` reduces a run or a case to a small one that still shows the same finding. */
 
 import { counted } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
@@ -12,7 +12,7 @@ import { keepShrunk, searchSmallest } from '../../execute/campaign/shrink-stored
 import { readCase } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { pasteable } from '../../execute/pasteable.ts'
-import { chosenAnomaly, type FailedRunOptions, readFailedRun } from '../../execute/shrink/failed-run.ts'
+import { chosenFinding, type FailedRunOptions, readFailedRun } from '../../execute/shrink/failed-run.ts'
 import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
 import { sizeOf } from '../../execute/shrink/timeline.ts'
 import { admit, type OpenedRun, openStored } from '../../execute/stored-folder.ts'
@@ -28,8 +28,8 @@ export type ShrinkOptions = FailedRunOptions & { readonly time?: string; readonl
 const TIME_DEFAULT = { real: '15m', simulated: '60s' }
 
 /**
- * Resolves with exit code 0 whether or not anything smaller exists. Throws UsageError NOTHING_TO_SHRINK if the run is not
- * invalid, and NOT_REPRODUCED if the anomaly does not appear again.
+ * Resolves with exit code 0 whether or not anything smaller exists. Throws UsageError NOTHING_TO_SHRINK if the run has no
+ * finding, and NOT_REPRODUCED if the finding does not appear again.
  */
 export function shrink(directory: string, options: ShrinkOptions): Promise<number> {
   const stored = openStored(directory)
@@ -51,20 +51,21 @@ async function shrinkFaults(run: OpenedRun, options: ShrinkOptions): Promise<num
   const time = options.time ?? TIME_DEFAULT[failed.isSimulated ? 'simulated' : 'real']
   const budgetMs = duration('time', time) - (performance.now() - beganMs)
   printMessage(
-    `shrinking ${planSizeText(sizeOf(failed.timeline))} that showed ${failed.anomaly.name}, for at most ${time}`,
+    `shrinking ${planSizeText(sizeOf(failed.timeline), failed.timeline.settings)} that showed ${failed.finding.name}, for at most ${time}`,
   )
   let kept: ShrunkPlan | undefined
   const found = await interruptible(
     (terminal) => {
       const onKept = (shrunk: ShrunkPlan) => {
-        if (shrunk.plan !== kept?.plan) terminal.onMessage(`best so far: ${planSizeText(shrunk.after)}`)
+        if (shrunk.plan !== kept?.plan || shrunk.command !== kept.command)
+          terminal.onMessage(`best so far: ${planSizeText(shrunk.after, shrunk.settings)}`)
         kept = shrunk
       }
       return shrinkRun(failed, { out: options.out, budgetMs, onKept }, terminal)
     },
     () =>
       kept === undefined
-        ? 'removing what was started; no try has shown the anomaly yet'
+        ? 'removing what was started; no try has shown the finding yet'
         : `removing what was started; the best plan so far showed ${shownText(kept)}, and stays in ${kept.file}`,
   )
   const { scenario } = openStored(found.folder) as OpenedRun
@@ -77,7 +78,7 @@ async function shrinkCase({ directory, scenario }: OpenedRun, options: ShrinkOpt
   const timeMs = duration('time', options.time ?? TIME_DEFAULT.simulated)
   const { plugins } = await admit(directory, scenario, options)
   const { planned, result } = readCase(directory)
-  const anomaly = chosenAnomaly(directory, result, options.anomaly)
+  const anomaly = chosenFinding(directory, result, options.anomaly)
   const started = performance.now()
   let smallest = planned
   const afterSignal = () =>

@@ -39,7 +39,6 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .addOption(flag('trustPlugins', 'allow the code that a folder from another machine names'))
     .option('--json', 'print the comparison as JSON')
     .action(async (run, options) => ended(await (await import('../commands/replay.ts')).replay(run, options)))
-  addShrink(program, ended)
   program
     .command('bugs')
     .summary('show which test catches each deliberate defect of raft-kv')
@@ -56,18 +55,18 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .action(async (names, options) => ended(await (await import('../commands/bugs.ts')).bugs(names, options)))
 }
 
-function addShrink(program: Command, ended: Ended): void {
+export function addShrink(program: Command, ended: Ended): void {
   const command = program
     .command('shrink')
-    .summary('reduce an invalid run to a small plan of faults')
+    .summary('find the faults and settings that a failure needs')
     .description(
-      'Removes and shortens the faults of an invalid run, real or simulated, while the same checker still reports the same ' +
-        'anomaly, and writes the smallest plan as shrunk.yaml. From a case of a campaign it also removes operations, nodes ' +
-        'and clients, and keeps the smallest case as a new run.',
+      'Removes faults and settings from a run, real or simulated, while it still shows the same finding: an anomaly, a failed ' +
+        'assertion, an exit, a crash, or a system that did not recover. Writes the small plan as shrunk.yaml, and counts the ' +
+        'tries without each part that is left. From a case of a campaign it also removes operations, nodes and clients.',
     )
-    .argument('<run>', 'folder of an invalid run or case')
+    .argument('<run>', 'folder of a run or case with a finding')
     .option('--time <duration>', 'stop after this time, with the best so far (default: 15m; simulated: 60s)')
-    .option('--anomaly <name>', 'anomaly to keep, if the run shows several (default: the first in its report)')
+    .option('--anomaly <name>', 'finding to keep, if the run shows several (default: the first in its report)')
     .addOption(flag('out', 'where the result is kept'))
     .addOption(flag('trustPlugins'))
     .option('--json', 'print the result as JSON; for a case, the record of the smallest run')

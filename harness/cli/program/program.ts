@@ -7,7 +7,7 @@ import { Command, Help } from 'commander'
 import { ordealCommand } from '../../execute/pasteable.ts'
 import { ordealVersion } from '../../execute/version.ts'
 import { print, printMessage } from '../terminal/output.ts'
-import { addCampaigns } from './campaign-commands.ts'
+import { addCampaigns, addShrink } from './campaign-commands.ts'
 import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
 import type { Ended } from './ended.ts'
@@ -60,6 +60,7 @@ export function createProgram(ended: Ended): Command {
   program.commandsGroup('Stored runs and images:')
   addCheck(program, ended)
   addReports(program, ended)
+  addShrink(program, ended)
   addList(program, ended)
   addNew(program, ended)
   addImages(program, ended)

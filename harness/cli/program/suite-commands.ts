@@ -80,8 +80,8 @@ export function addBisect(program: Command, ended: Ended): void {
     .command('bisect')
     .summary('find the version that introduced or fixed a failure')
     .description(
-      'Finds where the verdict changes in a list of versions or images, on each release branch. ' +
-        'Exit 0 if it changes, 1 if it does not, 5 if a version stayed undecided.',
+      'Finds where a finding comes or goes in a list of versions or images, on each release branch. ' +
+        'Exit 0 if it does, 1 if it does not, 5 if a version stayed undecided.',
     )
     .argument(
       '[subjects...]',
@@ -90,7 +90,7 @@ export function addBisect(program: Command, ended: Ended): void {
     .option('--versions <list>', 'such as 3.5.16,3.5.30,3.5.36')
     .option('--images <list>', 'container images instead, oldest first')
     .option('--one-branch', 'search the list as it is given, not each release branch')
-    .option('--anomaly <name>', 'count only failures with this anomaly or refuted fact')
+    .option('--anomaly <name>', 'count only this anomaly, refuted fact, finding or crash')
     .option('--reproduces <share>', 'share of attempts that show the failure, such as 0.3 (default: measured)')
     .option('--confidence <share>', 'probability that no failing version is taken for a passing one', '0.95')
     .option('--max-attempts <count>', 'for one version', '100')

@@ -5,6 +5,7 @@
  */
 import {
   type Body,
+  type FaultAction,
   IT,
   NODE_WORDS,
   type NodeAction,
@@ -14,7 +15,7 @@ import {
   type Trigger,
   WITHIN_NS,
 } from '../../core/plan/step.ts'
-import { actionText, triggerText } from '../../core/plan/text.ts'
+import { actionText, fileAndLine, triggerText } from '../../core/plan/text.ts'
 import { overdueOf } from '../../core/results/overdue-steps.ts'
 import type { Task } from '../ask.ts'
 import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './actions.ts'
@@ -237,6 +238,7 @@ export class Interpreter {
     const sinceNs = scope.plan.isAimed === true ? host.nowNs() : (step.atNs ?? scope.sinceNs)
     const wanted = { trigger, used: scope.used, sinceNs, nodes, trap: trap?.number, afterNs: step.afterNs }
     if (trap !== undefined && !isOver() && host.nowNs() < untilNs) yield* trap.set(host, nodes)
+    const beganNs = host.nowNs()
     let event: Fired | undefined
     const hasCome = (): boolean => {
       if (!isOver()) event ??= this.#events.next(wanted)
@@ -252,6 +254,7 @@ export class Interpreter {
       text: event.text ?? triggerText(trigger),
       nodes: event.node === '' ? [] : [event.node],
       ...times,
+      ...(!this.#stage.isRehearsal && { awaited: { when: trigger, sinceNs: Math.min(beganNs, event.timeNs) } }),
       ...overdueOf(event.earliestNs ?? event.timeNs, reachedNs, step.afterNs),
     })
     return event
@@ -279,6 +282,7 @@ export class Interpreter {
         return yield* this.#runGroup(action.bodies, due)
       case 'fault':
       case 'cut': {
+        if (isSkipped(step, scope)) return yield* this.#pretend(action, due, lasting)
         const injection = injectAll(stage, action, due)
         const injected = yield* scope.trap?.releaseAfter(injection) ?? injection
         const [nodes, faults] = [injected[0]?.applied.hit ?? [], injected.map(({ label }) => label.fault)]
@@ -293,6 +297,17 @@ export class Interpreter {
       default:
         return this.#finish(due, yield* (EXECUTORS[action.do] as Executor<NodeAction>)(stage, action, due))
     }
+  }
+
+  /** A skipped fault still chooses its nodes and takes its time, so that the rest of the plan goes on as before. */
+  *#pretend(action: FaultAction, due: Due, lasting?: TaskGroup): Done {
+    const { host, bell, isOver } = this.#stage
+    const { sides } = yield* choose(this.#stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due)
+    const outcome = this.#finish(due, sides.flat())
+    const waiting = dropResult(bell.until(isOver, host.nowNs() + (action.forNs ?? 0)))
+    if (lasting === undefined) yield* waiting
+    else lasting.spawn(waiting)
+    return outcome
   }
 
   /** Runs a group of steps. If the group is named with `as`, that name refers to all faults that its steps inject. */
@@ -329,6 +344,10 @@ export class Interpreter {
   #outcome(nodes: readonly string[]): StepOutcome {
     return { node: nodes[0] ?? '', nodes, timeNs: this.#stage.host.nowNs() }
   }
+}
+
+function isSkipped({ place }: PlanStep, { plan }: Scope): boolean {
+  return place !== undefined && plan.skipped?.includes(fileAndLine(place)) === true
 }
 
 function isImmediateFault({ action, atNs, when, afterNs, times, duringNs }: PlanStep): boolean {

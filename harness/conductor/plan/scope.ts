@@ -19,7 +19,7 @@ export type Origin = {
 /** At most this many faults of plans are in force at once. More suggest a loop that forgets to heal. */
 export const ACTIVE_MAX = 1_000
 
-export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs' | 'isAimed'> & {
+export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs' | 'isAimed' | 'skipped'> & {
   /** The time from which `at` counts, if the plan begins later than the history. */
   readonly startNs?: number
 }

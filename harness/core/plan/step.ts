@@ -180,6 +180,8 @@ export type FaultPlan = {
   readonly toleranceNs?: number
   /** In a plan saved from a run: that run's types of random fault, such as `kill`, or `kill:leader` if aimed at the leader. */
   readonly drawn?: readonly string[]
+  /** The lines, such as 'plan.ts:7', whose faults `--skip-fault` leaves out. */
+  readonly skipped?: readonly string[]
   /** Fault families that the plan needs but that its dry run does not reach, because they are in a conditional branch. */
   readonly uses?: readonly string[]
   /**

@@ -13,6 +13,11 @@ export function placeText({ file, line }: FileLine): string {
   return file === INLINE ? `step ${line} of the plan` : `${file}:${line}`
 }
 
+/** Returns 'plan.ts:7' without the folder, so that a run's copy of a plan has the same places as the original. */
+export function fileAndLine({ file, line }: FileLine): string {
+  return `${file.replace(/^.*[/\\]/, '')}:${line}`
+}
+
 /** Describes a step's target nodes, such as 'n1 and n2' or 'follower (not n1)'. */
 function nodesText(choice: NodeChoice): string {
   if (typeof choice === 'string') return choice

@@ -3,7 +3,7 @@
  * result.json.
  */
 
-import { type Anomaly, type CheckResult, namesOf, type Verdict } from '../verdict.ts'
+import type { Anomaly, CheckResult, Verdict } from '../verdict.ts'
 import type { OpCounts } from './record.ts'
 
 export type CaseResult = {
@@ -33,15 +33,4 @@ export function anomaliesOf({ results }: Pick<CaseResult, 'results'>): readonly 
   return results.flatMap(({ checker, anomalies }) =>
     anomalies.map(({ name, formerName, sentence }) => ({ checker, name, ...(formerName && { formerName }), sentence })),
   )
-}
-
-/**
- * Returns true if this result has an anomaly with the given name from the given checker, even if it concerns other
- * operations or log entries.
- */
-export function showsSame(
-  result: Pick<CaseResult, 'results'>,
-  { checker, name }: Omit<FoundAnomaly, 'sentence'>,
-): boolean {
-  return anomaliesOf(result).some((found) => found.checker === checker && namesOf(found).includes(name))
 }

@@ -25,24 +25,35 @@ export type ShrinkCounts = {
   readonly removed: { readonly faults: number; readonly settings: readonly string[] }
 }
 
-export type ShrunkPlan = {
+export type KeptPlan = {
+  /** The plan as YAML, and the file that holds it. For an assertion, these are the remaining faults and the user's own plan. */
+  readonly plan: string
+  readonly file: string
+  /** Those of the user's settings that are left. */
+  readonly settings: readonly string[]
+  /** The command that runs the plan. */
+  readonly command: string
+  /** For an assertion, the lines of the user's plan whose faults the command skips. */
+  readonly skipped?: readonly string[]
+}
+
+export type ShrunkPlan = KeptPlan & {
   /** The folder of the run that was shrunk. */
   readonly original: string
+  /** The finding that was shrunk, which need not be an anomaly. */
   readonly anomaly: { readonly checker: string; readonly name: string }
   readonly before: PlanSize
   readonly after: PlanSize
-  /** The plan as YAML, and the file that holds it. */
-  readonly plan: string
-  readonly file: string
-  /** The folder of one run of the plan that showed the anomaly. */
+  /** The folder of one run of the plan that showed the finding. */
   readonly folder: string
-  /** The command that runs the plan. */
-  readonly command: string
   readonly isSimulated: boolean
-  /** How often the shrunk plan was run in total, and how many of those runs showed the anomaly. */
+  /** How often the shrunk plan was run in total, and how many of those runs showed the finding. */
   readonly runs: HitCount
   /** The runs of the plan that were made after the search had chosen it. Only they are an unbiased sample. */
   readonly freshRuns: HitCount
+  readonly counts: ShrinkCounts
+  /** The smallest plan that ever showed the finding, if that is a smaller one, which did not prove reliable. */
+  readonly smallest?: KeptPlan & { readonly size: PlanSize; readonly runs: HitCount }
 }
 
 export type ShrinkResult = ShrunkPlan & {

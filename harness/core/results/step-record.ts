@@ -1,7 +1,7 @@
 /** The record of what the plans of a run did, with the planned and the real time of each step. */
 import type { HeldLine } from '../faults/held-lines.ts'
 import type { Json } from '../json.ts'
-import type { FileLine } from '../plan/step.ts'
+import type { FileLine, Trigger } from '../plan/step.ts'
 
 /** One injection, heal or trigger. A step with `for` has two records, and a step that repeats has some for each round. */
 export type StepRecord = {
@@ -26,6 +26,8 @@ export type StepRecord = {
    * time by `byNs`. In a dry run, `byNs` is the worst case.
    */
   readonly overdue?: { readonly byNs: number; readonly afterNs: number }
+  /** On a trigger, the event that the step waited for, and since when. The records of earlier releases lack it. */
+  readonly awaited?: { readonly when: Trigger; readonly sinceNs: number }
   /** The time at which ordeal began to act. */
   readonly beganNs: number
   /** The time at which the cluster had carried out the action, before ordeal checked that it took effect. */

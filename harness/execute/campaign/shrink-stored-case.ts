@@ -1,11 +1,11 @@
-/** Searches for the smallest case in which the same checker still finds the same anomaly. */
+/** Searches for the smallest case that still shows the same finding. */
 import { setImmediate } from 'node:timers/promises'
 import { campaignName } from '../../campaign/case-record.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import { passes } from '../../campaign/shrink/passes.ts'
 import { type ShrinkStep, type Shrunk, shrinkCase } from '../../campaign/shrink/shrink-case.ts'
 import type { Case } from '../../core/case.ts'
-import { type FoundAnomaly, showsSame } from '../../core/results/case-result.ts'
+import { type Finding, showsFinding } from '../../core/results/finding.ts'
 import { unlessThrown } from '../../core/unless-thrown.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import type { FinishedRun } from '../finished-run.ts'
@@ -18,12 +18,12 @@ import { keepCase } from './stored-case.ts'
 const YIELD_MS = 50
 
 /**
- * Searches for a smaller case with the same anomaly, until `performance.now()` reaches `untilMs`. Resolves with
- * undefined if the original case no longer shows the anomaly. A candidate that throws does not count as showing it.
+ * Searches for a smaller case with the same finding, until `performance.now()` reaches `untilMs`. Resolves with
+ * undefined if the original case no longer shows the finding. A candidate that throws does not count as showing it.
  */
 export async function searchSmallest(
   planned: Case,
-  anomaly: FoundAnomaly,
+  finding: Finding,
   untilMs: number,
   signal: AbortSignal,
   onTry: (tried: ShrinkStep) => void,
@@ -39,7 +39,7 @@ export async function searchSmallest(
         await setImmediate()
         yieldedMs = nowMs
       }
-      return shows(candidate, anomaly)
+      return shows(candidate, finding)
     },
     shouldContinue: () => performance.now() < untilMs && !signal.aborted,
     onTry,
@@ -47,8 +47,8 @@ export async function searchSmallest(
   signal.throwIfAborted()
   return found
 
-  function shows(candidate: Case, wanted: FoundAnomaly): boolean {
-    return unlessThrown(() => showsSame(runCase(candidate, parts).result, wanted), false)
+  function shows(candidate: Case, wanted: Finding): boolean {
+    return unlessThrown(() => showsFinding(runCase(candidate, parts).result, wanted), false)
   }
 }
 

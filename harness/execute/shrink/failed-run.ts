@@ -1,21 +1,24 @@
-/** Reads from the folder of an invalid run what shrinking needs: its faults, its anomaly, and how to run other faults in its place. */
+/** Reads from the folder of a run what shrinking needs: its finding, its faults and settings, and how to run others in their place. */
 import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
 import { faultFamily, isUsersFamily, MISHAPS } from '../../../nemesis/index.ts'
+import { momentsOf } from '../../../reports/finding-moments.ts'
+import { CRASH } from '../../core/crash.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
+import { fileAndLine } from '../../core/plan/text.ts'
 import { planText } from '../../core/plan/write.ts'
 import { rivalClaims } from '../../core/raft/terms.ts'
 import { scenarioName } from '../../core/replay-command.ts'
-import { ASSERTION_FAILED } from '../../core/results/assertion.ts'
-import { anomaliesOf, type FoundAnomaly } from '../../core/results/case-result.ts'
-import { leadAnomaly, leadingResults } from '../../core/results/lead-anomaly.ts'
+import { anomaliesOf } from '../../core/results/case-result.ts'
+import { type Finding, findingNamed, findingsOf } from '../../core/results/finding.ts'
+import { leadingResults } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
-import { withoutRandomFaults } from '../../core/scenario.ts'
+import { type Scenario, withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
 import { requireTrustedCommands } from '../../plugins/trust.ts'
@@ -27,25 +30,27 @@ import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { isPlanEdited, prepareStoredRun } from '../../scenario/prepare-stored-run.ts'
 import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type RoleContext, stepsOf } from './roles.ts'
-import type { Witnesses } from './suspects.ts'
-import { compareSize, nodesOf, type Timeline, timelineOf } from './timeline.ts'
+import { givenSettings, withOnlySettings } from './settings.ts'
+import { suspectOrder, type Witnesses } from './suspects.ts'
+import { compareSize, nodesOf, type SuspectStep, stepsIn, type Timeline, timelineOf } from './timeline.ts'
+import { withTrigger } from './triggers.ts'
 
 const NAME = 'shrunk'
 
 export type FailedRun = {
   readonly directory: string
   readonly isSimulated: boolean
-  readonly anomaly: FoundAnomaly
+  readonly finding: Finding
   readonly timeline: Timeline
   readonly witnesses: Witnesses
   readonly planOf: (timeline: Timeline) => FaultPlan
-  /** Returns the failed run's configuration, with its faults replaced by the given ones. */
+  /** Returns the failed run's configuration, with the given faults and settings in place of its own. */
   readonly runOf: (timeline: Timeline) => PreparedRun
 }
 
 export type FailedRunOptions = { readonly anomaly?: string | undefined; readonly trustPlugins?: boolean | undefined }
 
-/** Throws UsageError NOTHING_TO_SHRINK if the run is not invalid or tested a service, and whatever `ordeal run FOLDER` would throw. */
+/** Throws UsageError NOTHING_TO_SHRINK if the run has no finding or tested a service, and whatever `ordeal run FOLDER` would throw. */
 export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): Promise<FailedRun> {
   const folder = run.directory
   if (run.scenario.app !== undefined)
@@ -58,45 +63,95 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     )
   const stored = await prepareStoredRun(folder, options.trustPlugins === true, undefined, false)
   const { record, history } = recorded(run)
-  const lead = leadAnomaly(leadingResults(record.results).flatMap(({ anomalies }) => anomalies))
-  const anomaly = chosenAnomaly(folder, record, options.anomaly ?? lead?.name)
-  if (anomaly.name === ASSERTION_FAILED)
-    throw new UsageError('NOTHING_TO_SHRINK', `an assertion failed in ${folder}, and a shrunk plan has only faults`, {
-      hint: 'Take steps out of your own plan, and run it again.',
-    })
+  const finding = chosenFinding(folder, record, options.anomaly)
   const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   if (options.trustPlugins !== true) requireTrustedCommands(folder, written, stored.families.filter(isUsersFamily))
-  const original = timelineOf(written, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
+  const witnesses = witnessesOf(finding, record, history)
+  const steps = suspectSteps(written, record, witnesses, isSimulated)
+  const flat = timelineOf(steps, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
+  const ofAssertion = finding.words !== undefined && { faults: [], lines: faultLines(folder, record) }
   const cluster = shapeOf(stored)
-  const planOf = (timeline: Timeline): FaultPlan => ({
-    name: NAME,
-    timeNs: Math.ceil(timeline.timeNs / 1e6) * 1e6,
-    // If nothing was shrunk, use the original plan, including the faults that it skipped, so that the simulator repeats the run exactly.
-    body:
-      compareSize(timeline, original) === 0 && timeline.faults.length > 0 ? written.body : stepsOf(timeline, cluster),
-  })
-  const stops = stopsAt(anomaly, record, stored)
+  const planOf = (timeline: Timeline): FaultPlan => {
+    // If no fault was shrunk, use the original plan, including the faults that it skipped, so that the simulator repeats the run exactly.
+    const isOriginal =
+      isSimulated && timeline.faults.length > 0 && compareSize({ ...timeline, settings: [] }, flat) === 0
+    const timeNs = Math.ceil(timeline.timeNs / 1e6) * 1e6
+    return { name: NAME, timeNs, body: isOriginal ? written.body : stepsOf(timeline, cluster) }
+  }
+  const stops = stopsAt(finding, record, stored)
   return {
     directory: realpathSync(folder), // The link `latest` will soon point to the shrunk run.
     isSimulated,
-    anomaly,
-    timeline: original,
-    witnesses: witnessesOf(anomaly, record, history),
+    finding,
+    timeline: { ...flat, settings: givenSettings(stored), ...ofAssertion },
+    witnesses,
     planOf,
-    runOf: (timeline) => withPlan(stored, planOf(timeline), stops),
+    runOf(timeline) {
+      const { lines, settings } = timeline
+      const skipped = ofAssertion ? ofAssertion.lines.filter((line) => !lines?.includes(line)) : undefined
+      const changed = skipped ? withSkipped(stored, skipped) : withPlan(stored, planOf(timeline), stops)
+      return withOnlySettings(changed, stored, settings)
+    },
   }
 }
 
-/** A second leader of a term has no operations as its witness, but marks the time at which the damage began. */
-function witnessesOf({ name }: FoundAnomaly, { results, terms }: RunRecord, history: History): Witnesses {
-  const [, rival] = rivalClaims(terms) ?? []
-  const ofOperations = results
-    .flatMap(({ anomalies }) => anomalies)
-    .filter((each) => namesOf(each).includes(name))
-    .map(({ ops }) => ops.map((index) => history.op(index)))
-    .map((ops) => ops.map((op) => ({ timeNs: op.time, ...('node' in op && { node: op.node }) })))
-  return rival === undefined ? ofOperations : [[{ timeNs: rival.fromNs, node: rival.node }], ...ofOperations]
+/** Returns the moments that choose the first tries. They need not prove anything, since the tries do that. */
+function witnessesOf(finding: Finding, record: RunRecord, history: History): Witnesses {
+  const moments = momentsOf(record, finding, history)
+  // A system that does not work at the end has often begun to fail at an exit or a crash.
+  if (finding.kind === 'failure' && moments.length === 0) {
+    const crashed = findingNamed(record, CRASH)
+    return record.exits?.[0] ? [[record.exits[0]]] : crashed ? momentsOf(record, crashed) : []
+  }
+  // A second leader of a term has no operations as its witness, but marks the time at which the damage began.
+  const [, rival] = (finding.kind === 'anomaly' && rivalClaims(record.terms)) || []
+  return rival === undefined ? moments : [[{ timeNs: rival.fromNs, node: rival.node }], ...moments]
+}
+
+/** The written plan has one step for each fault of the record, in the same order. */
+function suspectSteps(
+  written: FaultPlan,
+  record: RunRecord,
+  witnesses: Witnesses,
+  isSimulated: boolean,
+): SuspectStep[] {
+  const order = suspectOrder(record, witnesses).toReversed()
+  return stepsIn(written.body).map((step, i) => {
+    const fault = record.faults[i]?.fault ?? -1
+    return { ...(isSimulated ? step : withTrigger(step, fault, record.steps)), suspicion: order.indexOf(fault) }
+  })
+}
+
+/** Returns the lines of the user's plans that injected a fault. Throws UsageError NOTHING_TO_SHRINK if the plan's code was not stored. */
+function faultLines(folder: string, { scenario, steps = [] }: RunRecord): NonNullable<Timeline['lines']> {
+  requireStoredPlans(folder, scenario, 'NOTHING_TO_SHRINK')
+  const lines = steps.flatMap(({ did, place, text }) =>
+    did === 'inject' && place?.line !== undefined ? { place: fileAndLine(place), text } : [],
+  )
+  return lines.filter(({ place }, i) => lines.findIndex((each) => each.place === place) === i)
+}
+
+/** An assertion can fail again only if the run's folder has the code of its plan. */
+export function requireStoredPlans(
+  folder: string,
+  { plans = [] }: Scenario,
+  code: 'NOTHING_TO_SHRINK' | 'BAD_OPTION',
+): void {
+  if (plans.every(({ from }) => from !== undefined)) return
+  throw new UsageError(code, `an assertion failed in ${folder}, but only your program has the code of its plan`, {
+    hint: 'Put the plan into a file of its own, give that file as the nemesis, and run it again.',
+  })
+}
+
+function withSkipped(stored: PreparedRun, lines: NonNullable<Timeline['lines']>): PreparedRun {
+  const { expect, skippedFaults = [], ...scenario } = stored.scenario
+  const skipped = [...skippedFaults, ...lines.map(({ place }) => place)]
+  return {
+    ...stored,
+    scenario: { ...scenario, ...(skipped.length > 0 && { skippedFaults: skipped }) },
+    faultPlans: (stored.faultPlans ?? []).map((plan) => ({ ...plan, skipped })),
+  }
 }
 
 function shapeOf({ scenario, families }: PreparedRun): RoleContext {
@@ -127,24 +182,26 @@ function planOfRun(run: StoredRun, history: History, { families }: PreparedRun, 
   return writtenPlan(history, scenario, isSimulated && scenario.plans === undefined ? { scheduled } : { ...record })
 }
 
-/** Returns the anomaly of this name, or else the first. Throws UsageError NOTHING_TO_SHRINK or UNKNOWN_NAME. */
-export function chosenAnomaly(
+/** Returns the finding of this name, or else the first. Throws UsageError NOTHING_TO_SHRINK or UNKNOWN_NAME. */
+export function chosenFinding(
   folder: string,
-  result: Pick<RunRecord, 'results' | 'verdict'>,
+  run: Pick<RunRecord, 'results' | 'verdict' | 'crashes'>,
   name?: string,
-): FoundAnomaly {
-  const found = anomaliesOf(result)
-  if (found.length === 0)
-    throw new UsageError('NOTHING_TO_SHRINK', `${folder} shows no anomaly: its verdict is ${result.verdict}`, {
-      facts: { directory: folder, verdict: result.verdict },
+): Finding {
+  const found = findingsOf(run)
+  if (found[0] === undefined)
+    throw new UsageError('NOTHING_TO_SHRINK', `${folder} has no finding: its verdict is ${run.verdict}`, {
+      hint: 'A finding is an anomaly, a failed assertion, an exit, a crash in a log, or a system that did not work at the end.',
+      facts: { directory: folder, verdict: run.verdict },
     })
-  const chosen = found.find((each) => name === undefined || namesOf(each).includes(name))
-  if (chosen !== undefined) return { ...chosen, name: name ?? chosen.name }
-  throw unknownName('UNKNOWN_NAME', 'anomaly of this run:', String(name), [...new Set(found.map((each) => each.name))])
+  const chosen = name === undefined ? found[0] : findingNamed(run, name)
+  if (chosen !== undefined) return chosen
+  throw unknownName('UNKNOWN_NAME', 'finding of this run:', String(name), [...new Set(found.map((each) => each.name))])
 }
 
 /** Returns true if a rerun may stop at its first violation, because that is likely to be the anomaly being shrunk. */
-function stopsAt({ name }: FoundAnomaly, record: RunRecord, { system, workload }: PreparedRun): boolean {
+function stopsAt({ kind, name }: Finding, record: RunRecord, { system, workload }: PreparedRun): boolean {
+  if (kind !== 'anomaly') return false
   const { scenario } = record
   if (scenario.stopOnViolation === true) return true
   const isWatched = watchOf(workload.checkers, factsOfRun({ scenario, system, workload })) !== undefined
@@ -155,7 +212,9 @@ function stopsAt({ name }: FoundAnomaly, record: RunRecord, { system, workload }
 
 /** The fault plan is serialized and parsed again, so that each rerun uses exactly the plan file that the user will get. */
 function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stops: boolean): PreparedRun {
-  const { storedSchedule, untilPlansEnd, expect, stopOnMonitors, ...rest } = withoutRandomFaults(stored.scenario)
+  const { storedSchedule, untilPlansEnd, expect, stopOnMonitors, skippedFaults, ...rest } = withoutRandomFaults(
+    stored.scenario,
+  )
   const { familyFiles = [] } = stored
   const request = { name: NAME, from: SHRUNK_FILE, ...(familyFiles.length > 0 && { families: [...familyFiles] }) }
   const scenario = { ...rest, plans: [request], timeMs: (plan.timeNs as number) / 1e6 }

@@ -1,15 +1,15 @@
-/** The passes that shrink a fault schedule which reproduces an anomaly, in the order in which they are tried. */
+/** The passes that shrink a fault schedule which reproduces a finding, in the order in which they are tried. */
 import { without } from '../../campaign/shrink/edits.ts'
 import { CALM_NS, GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
 import { mostSuspectFirst } from './suspects.ts'
 import { inOrder, type TimedFault, type Timeline } from './timeline.ts'
 
 export type Shrinking = {
-  /** Returns the smallest fault schedule so far that reproduces the anomaly. */
+  /** Returns the smallest fault schedule so far that reproduces the finding. */
   readonly best: () => Timeline
-  /** Tries these fault schedules in turn, and resolves with true as soon as one reproduces the anomaly and becomes the new best. */
+  /** Tries these fault schedules in turn, and resolves with true as soon as one reproduces the finding and becomes the new best. */
   readonly attempt: (candidates: readonly Timeline[]) => Promise<boolean>
-  /** Resolves with whether this fault schedule reproduces the anomaly at least once. The simulator assumes so without a run. */
+  /** Resolves with whether this fault schedule reproduces the finding at least once. The simulator assumes so without a run. */
   readonly showsOnce: (timeline: Timeline) => Promise<boolean>
   readonly isExact: boolean
 }
@@ -17,23 +17,38 @@ export type Shrinking = {
 /** The shortest duration to shrink to. On a real cluster, less is lost in the jitter of injection, and not worth five runs to confirm. */
 const LEAST_NS = { real: 1e9, exact: 1e8 }
 
-export async function runPasses(shrinking: Shrinking): Promise<void> {
-  const { best, attempt } = shrinking
+/** Removes idle time, faults and settings. */
+export async function removeParts({ best, attempt }: Pick<Shrinking, 'best' | 'attempt'>): Promise<void> {
+  const leastSuspectFirst = () => mostSuspectFirst(best().faults).toReversed()
+  const withFaults = (faults: readonly TimedFault[]): Timeline => ({ ...best(), faults: inOrder(faults) })
   const isTight = () => longestGapNs(best()) <= 1.1 * GAP_NS
-  if (!isTight()) await attempt([tightened(best())])
-  if (isTight()) await removeFaults(shrinking, best().faults.length, tightened)
-  // A fault may matter only because it delays later ones, so this pass removes faults without moving the others.
-  await removeFaults(shrinking, isTight() ? 1 : best().faults.length, (timeline) => timeline)
+  if (best().lines === undefined && !isTight()) await attempt([tightened(best())])
+  if (isTight()) await removeChunks(leastSuspectFirst, (faults) => attempt([tightened(withFaults(faults))]))
+  else await removeChunks(leastSuspectFirst, (faults) => attempt([withFaults(faults)]))
+  await removeChunks(
+    () => best().lines ?? [],
+    (lines) => attempt([{ ...best(), lines }]),
+  )
+  await removeChunks(
+    () => best().settings,
+    (settings) => attempt([{ ...best(), settings }]),
+  )
+}
+
+/** Lets the faults hit fewer nodes, for a shorter time. */
+export async function narrowFaults(shrinking: Shrinking): Promise<void> {
+  const { best, attempt } = shrinking
+  if (best().lines !== undefined) return
   await editEachFault(shrinking, (fault) => attempt(withOneNodeOf(best(), fault)))
   await shorten(shrinking)
   await attempt([{ ...best(), isByRole: true }])
 }
 
-/** Halves the whole schedule, then each fault's duration, then the gaps between faults, each while the anomaly still reproduces. */
+/** Halves the whole schedule, then each fault's duration, then the gaps between faults, each while the finding still reproduces. */
 async function shorten(shrinking: Shrinking): Promise<void> {
   const { best, attempt, showsOnce, isExact } = shrinking
   const leastNs = isExact ? LEAST_NS.exact : best().faults.length === 0 ? CALM_NS : LEAST_NS.real
-  // A duration just above a timeout of the system would be flaky, so it is halved only if a third of it also shows the anomaly.
+  // A duration just above a timeout of the system would be flaky, so it is halved only if a third of it also shows the finding.
   const halve = async (lengthsNs: readonly number[], edit: (share: number) => Timeline) =>
     Math.min(...lengthsNs) >= 2 * leastNs && (await showsOnce(edit(1 / 3))) && (await attempt([edit(1 / 2)]))
   const allLengths = () => [longestGapNs(best()), ...best().faults.map(({ forNs }) => forNs)]
@@ -46,16 +61,14 @@ async function shorten(shrinking: Shrinking): Promise<void> {
   );
 }
 
-/** This is delta debugging: it removes chunks of `largest` faults, then of half as many, and so on, the least suspect first. */
-async function removeFaults(
-  { best, attempt }: Shrinking,
-  largest: number,
-  shaped: (timeline: Timeline) => Timeline,
+/** This is delta debugging: it tries without all items, then without chunks of half as many, and so on, from the first to the last. */
+async function removeChunks<Item>(
+  items: () => readonly Item[],
+  keepOnly: (rest: readonly Item[]) => Promise<boolean>,
 ): Promise<void> {
-  for (let size = largest; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < best().faults.length; ) {
-      const faults = inOrder(without(mostSuspectFirst(best().faults).toReversed(), at, size))
-      if (!(await attempt([shaped({ ...best(), faults })]))) at += size
+  for (let size = items().length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let at = 0; at < items().length; ) {
+      if (!(await keepOnly(without(items(), at, size)))) at += size
     }
   }
 }

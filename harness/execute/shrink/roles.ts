@@ -48,8 +48,9 @@ class Roles {
     const hit = nodesOf(action)
     // A slow fault runs in the background, so as not to delay the next. Its nodes are picked beforehand, since later steps may use them.
     const isSlow = fault.waits !== undefined || this.#cluster.takesTime(action)
+    const waits = this.#waitsOf(fault)
     const stepWith = (choiceOf: (nodes: readonly string[]) => NodeChoice): PlanStep => ({
-      ...stepOf(fault, withNodes(action, choiceOf)),
+      ...stepOf({ ...fault, ...(waits && { waits }) }, withNodes(action, choiceOf)),
       ...(isSlow && { isBackground: true }),
     })
     if (action.do === 'fault' && hit.length === this.#cluster.nodes.length) return () => [stepWith(() => 'all')]
@@ -73,6 +74,15 @@ class Roles {
       )
       return [...naming, stepWith((nodes) => oneOrList(nodes.map(choiceOf)))]
     }
+  }
+
+  /** A trigger on one node follows that node's name in the plan. If no earlier step has chosen the node, any node will do. */
+  #waitsOf(fault: TimedFault): TimedFault['waits'] {
+    const { waits } = fault
+    if (waits === undefined || !('nodes' in waits.when)) return waits
+    const { nodes = [], ...anywhere } = waits.when
+    const names = nodes.flatMap((node) => this.#knownName(node, fault) ?? [])
+    return { ...waits, when: names.length === 0 ? anywhere : { ...anywhere, nodes: names } }
   }
 
   /** Returns the name by which the plan knows a node, if any. A node elected since then has none, as a replay may elect another. */

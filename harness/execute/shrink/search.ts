@@ -1,72 +1,96 @@
 /**
- * Searches for the smallest timeline that still shows an anomaly. The search reads no clock and starts no cluster: the
+ * Searches for the smallest timeline that still shows a finding. The search reads no clock and starts no cluster: the
  * caller makes the tries. On a real cluster every try is slow and may miss by chance, so the search goes like this:
  *
- * 1. It tries a few short guesses. One that proves reliable saves all tries of the long original.
- * 2. Otherwise it measures how often the original shows the anomaly, and asks no more than that of smaller timelines.
- * 3. It removes and shortens faults (passes.ts), and repeats each try until the test in rate-test.ts decides.
- * 4. It runs the result afresh. The tries that chose it overestimate its rate, because some candidates are lucky. If the
- *    fresh tries reject it, the search resumes from the previous timeline.
+ * 1. It tries short guesses, and then the original, until one shows the finding.
+ * 2. It removes faults and settings (passes.ts). One hit proves that they are not needed, so it goes on after a single hit.
+ * 3. It tries several times without each remaining part. That gives the counts of the result, or a smaller timeline.
+ * 4. It runs the result afresh, since some candidates are lucky. If the finding is now rarer than in the original, the search resumes
+ *    from the previous timeline, and from then on it repeats each try until the test in rate-test.ts decides.
+ * 5. With the time that is left, it shortens the faults, and repeats steps 3 and 4.
  */
-import type { HitCount } from '../../core/results/shrunk-plan.ts'
+import type { HitCount, PartCount } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'
-import { runPasses } from './passes.ts'
+import { partsOf } from './parts.ts'
+import { narrowFaults, removeParts } from './passes.ts'
 import { compareEvidence, decide, NO_TRIES, type RateDecision, RELIABLE, rateOf, withTry } from './rate-test.ts'
-import { guesses, untilAnomaly, type Witnesses, withSuspicion } from './suspects.ts'
+import { guesses, untilFinding, type Witnesses } from './suspects.ts'
 import { compareSize, type Timeline } from './timeline.ts'
+
+/**
+ * Besides a hit (true) and a miss (false), a try may be an `incomplete` miss, in which a step could not happen as planned. A timeline is
+ * `impossible` if it cannot run at all, as may happen without a setting. That says nothing about the finding.
+ */
+export type TryOutcome = boolean | 'incomplete' | 'impossible'
 
 export type SearchParts = {
   /** True if a fault schedule always gives the same result, as in the simulator, so that one run of it is enough. */
   readonly isExact: boolean
   /** Returns a cache key that is equal for equivalent fault schedules, so that they share the results of their runs. */
   readonly keyOf: (timeline: Timeline) => string
-  /** Resolves with whether one run showed the anomaly, or with undefined if no more tries can be made. */
-  readonly shows: (timeline: Timeline) => Promise<boolean | undefined>
+  /** Resolves with whether one run showed the finding, or with undefined if no more tries can be made. */
+  readonly shows: (timeline: Timeline) => Promise<TryOutcome | undefined>
   /** Returns true if there is probably enough time left to run each of these fault schedules once. */
   readonly hasTimeFor: (timelines: readonly Timeline[]) => boolean
   /** This callback receives the best result so far, after each run and after each decision on a candidate fault schedule. */
   readonly onResult?: (found: Found) => void
 }
 
-export type Found = {
+export type Tested = {
   readonly timeline: Timeline
-  /** How many times this fault schedule was run in all, and how many of those runs showed the anomaly. */
+  /** How many times this fault schedule was run in all, and how many of those runs showed the finding. */
   readonly tally: HitCount
+}
+
+export type Found = Tested & {
   /** The confirmation runs, which were made after the search had chosen this fault schedule. */
   readonly fresh: HitCount
+  readonly parts: readonly PartCount[]
+  /** The smallest fault schedule that ever showed the finding, if that is a smaller one. */
+  readonly smallest?: Tested
 }
 
 export type SearchResult = {
-  /** The best fault schedule so far. It is absent if no run showed the anomaly. */
+  /** The best fault schedule so far. It is absent if no run showed the finding. */
   readonly found?: Found
   /** True if the search skipped a test run for lack of time. */
   readonly isCutShort: boolean
 }
 
-type Tried = { -readonly [name in keyof Found]: Found[name] } & { isRefuted: boolean }
+type Tried = { readonly timeline: Timeline; tally: HitCount; fresh: HitCount; isRefuted: boolean; isIncomplete?: true }
 
+type CountedPart = Omit<PartCount, 'without'> & { readonly tried: Tried }
+
+/** The result is run afresh this many times, and as often without each of its parts. */
 const FRESH_TRIES = 5
-/** The original faults are re-run until the anomaly has appeared this many times, which estimates its rate to within about 50 %. */
+/** The original faults are re-run until the finding has appeared this many times, which estimates its rate to within about 50 %. */
 const ORIGINAL_HITS = 4
-/** If this many runs all miss the anomaly, it reproduces less than 10 % of the time, with 95 % confidence. */
+/** If this many runs all miss the finding, it reproduces less than 10 % of the time, with 95 % confidence. */
 const ORIGINAL_MISSES = 30
 
 export function search(original: Timeline, witnesses: Witnesses, parts: SearchParts): Promise<SearchResult> {
-  return new Search(withSuspicion(original, witnesses), witnesses, parts).run()
+  return new Search(original, witnesses, parts).run()
 }
 
 class Search {
   readonly #parts: SearchParts
   readonly #original: Timeline
-  /** The original fault schedule, cut off after the anomaly, with targets given as roles (leader) instead of names (n1). */
+  /** The original fault schedule, cut off after the finding, with targets given as roles (leader) instead of names (n1). */
   readonly #portable: Timeline
   readonly #hasRoles: boolean
   readonly #tried = new Map<string, Tried>()
-  /** The fault schedules that reproduced the anomaly often enough, each smaller than the one before it. */
+  readonly #triedByIdentity = new WeakMap<Timeline, Tried>()
+  readonly #partsOf = new WeakMap<Timeline, ReturnType<typeof partsOf>>()
+  /** The fault schedules that reproduced the finding, each smaller than the one before it. */
   readonly #accepted: Timeline[] = []
-  /** The original fault schedule, with targets either as roles (leader) or as names (n1), whichever reproduced the anomaly better. */
+  /** The original fault schedule, with targets either as roles (leader) or as names (n1), whichever reproduced the finding better. */
   #measured: Timeline | undefined
   #rate = RELIABLE
+  #isRateKnown = false
+  /** One hit is enough to remove a part, until fresh tries have refuted such a step. */
+  #isBold = true
+  /** A shorter plan is worth less than the counts, so it is tried only while there is time to count again. */
+  #isNarrowing = false
   #isCutShort = false
   #hasEnded = false
 
@@ -74,36 +98,36 @@ class Search {
     this.#parts = parts
     this.#original = original
     this.#hasRoles = original.faults.some(({ led }) => led !== undefined)
-    this.#portable = { ...untilAnomaly(original, witnesses), isByRole: this.#hasRoles }
+    this.#portable = original.lines ? original : { ...untilFinding(original, witnesses), isByRole: this.#hasRoles }
   }
 
   async run(): Promise<SearchResult> {
-    do await this.#shrink()
-    while (!(await this.#confirm()))
+    const best = () => this.#best() as Timeline
+    const { isExact } = this.#parts
+    while (await this.#begin()) {
+      await removeParts({ best, attempt: (candidates) => this.#attempt(candidates, this.#isBold) })
+      await this.#count()
+      if (!(await this.#confirm())) continue
+      const before = best()
+      this.#isNarrowing = true
+      const showsOnce = (each: Timeline) => this.#showsOnce(each)
+      await narrowFaults({ best, attempt: (candidates) => this.#attempt(candidates), showsOnce, isExact })
+      this.#isNarrowing = false
+      if (before === best()) break
+    }
     const found = this.#found()
     return { ...(found && { found }), isCutShort: this.#isCutShort }
   }
 
-  async #shrink(): Promise<void> {
-    const guessed = guesses({ ...this.#original, isByRole: this.#hasRoles })
-    if (this.#best() === undefined && !(await this.#attempt(guessed))) {
-      await this.#measureOriginal()
-      if (this.#best() === undefined) return
-      await this.#attempt([...guessed, this.#portable])
-    }
-    const best = () => this.#best() as Timeline
-    const { isExact } = this.#parts
-    for (let before: Timeline | undefined; before !== best(); ) {
-      before = best()
-      await runPasses({
-        best,
-        attempt: (candidates) => this.#attempt(candidates),
-        showsOnce: (each) => this.#showsOnce(each),
-        isExact,
-      })
-      // Runs on a real cluster are slow, so shrinking continues there only while at least two faults are left.
-      if (!isExact && best().faults.length < 2) return
-    }
+  /** Looks for a fault schedule to start from, and resolves with false if there is none. */
+  async #begin(): Promise<boolean> {
+    if (this.#accepted.length > 0) return true
+    const guessed = this.#original.lines ? [] : guesses({ ...this.#original, isByRole: this.#hasRoles })
+    if (await this.#attempt([...guessed, this.#portable], this.#isBold)) return true
+    if (!this.#isRateKnown) await this.#measureOriginal(1)
+    // A guess may have missed by chance, and the lower rate now gives it more tries.
+    if (this.#measured !== undefined) await this.#attempt([...guessed, this.#portable], this.#isBold)
+    return this.#best() !== undefined
   }
 
   #best(): Timeline | undefined {
@@ -111,27 +135,28 @@ class Search {
   }
 
   /** Measures how often the original faults reproduce. Each run targets nodes by role or by name, whichever has done better so far. */
-  async #measureOriginal(): Promise<void> {
+  async #measureOriginal(hitsWanted: number, missesMax = ORIGINAL_MISSES): Promise<void> {
     const forms = [this.#portable, this.#original].map((timeline) => this.#triesOf(timeline))
     const better = () => forms.reduce((a, b) => (rateOf(b.tally) > rateOf(a.tally) ? b : a))
     const isKnown = ({ hits, tries }: HitCount) =>
-      this.#parts.isExact ? tries > 0 : hits >= ORIGINAL_HITS || (hits === 0 && tries >= ORIGINAL_MISSES)
+      this.#parts.isExact ? tries > 0 : hits >= hitsWanted || tries - hits >= missesMax
     while (!isKnown(better().tally) && (await this.#try(better())) !== undefined);
     const shown = forms.filter(({ tally }) => tally.hits > 0).toSorted((a, b) => rateOf(b.tally) - rateOf(a.tally))[0]
-    if (shown === undefined) return
-    this.#measured = shown.timeline
-    this.#rate = rateOf(shown.tally)
+    this.#measured = shown?.timeline
+    this.#rate = rateOf((shown ?? better()).tally)
   }
 
-  async #attempt(candidates: readonly Timeline[]): Promise<boolean> {
+  /** Tries the candidates in turn, and accepts the first that shows the finding often enough, or with `isBold` at all. */
+  async #attempt(candidates: readonly Timeline[], isBold = false): Promise<boolean> {
     for (const candidate of candidates.flatMap((each) => this.#formsOf(each))) {
       if (compareSize(candidate, this.#best() ?? this.#original) >= 0) continue
       const tried = this.#triesOf(candidate)
       if (tried.isRefuted || this.#isCalmerThanRejected(candidate)) continue
-      // As a safety margin, removing all faults is accepted only if the anomaly also appears in a fault-free run a third as long.
-      if (candidate.faults.length === 0 && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
-      while (this.#decide(tried.tally) === 'open' && (await this.#try(tried)) !== undefined);
-      if (this.#decide(tried.tally) !== 'accepted') continue
+      // As a safety margin, removing all faults is accepted only if the finding also appears in a fault-free run a third as long.
+      if (isCalm(candidate) && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
+      const decision = () => (isBold && tried.tally.hits > 0 ? 'accepted' : this.#decide(tried.tally))
+      while (decision() === 'open' && (await this.#try(tried)) !== undefined);
+      if (decision() !== 'accepted') continue
       this.#accepted.push(candidate)
       this.#report()
       return true
@@ -139,7 +164,7 @@ class Search {
     return false
   }
 
-  /** Runs the fault schedule until the anomaly appears once, or until it has missed so often that the statistical test rejects it. */
+  /** Runs the fault schedule until the finding appears once, or until it has missed so often that the statistical test rejects it. */
   async #showsOnce(timeline: Timeline): Promise<boolean> {
     if (this.#parts.isExact) return true
     if (this.#isCalmerThanRejected(timeline)) return false
@@ -154,23 +179,61 @@ class Search {
     return this.#parts.isExact ? [true, false].map((isByRole) => ({ ...candidate, isByRole })) : [candidate]
   }
 
-  /** A fault-free run need not be tried if a longer fault-free run has already been rejected. */
-  #isCalmerThanRejected({ faults, timeNs }: Timeline): boolean {
+  /** A fault-free run need not be tried if a longer one with the same settings has already been rejected. */
+  #isCalmerThanRejected(candidate: Timeline): boolean {
     const isLonger = ({ timeline, tally }: Tried) =>
-      timeline.faults.length === 0 && timeline.timeNs > timeNs && this.#decide(tally) === 'rejected'
-    return faults.length === 0 && [...this.#tried.values()].some(isLonger)
+      isCalm(timeline) &&
+      timeline.timeNs > candidate.timeNs &&
+      timeline.settings.join() === candidate.settings.join() &&
+      this.#decide(tally) === 'rejected'
+    return isCalm(candidate) && [...this.#tried.values()].some(isLonger)
   }
 
-  /** Re-runs the best fault schedule. If it now shows the anomaly too rarely, it is discarded and the result is false. */
+  /** Runs the best fault schedule without each of its parts in turn, so that all have their counts if the time runs out. */
+  async #count(): Promise<void> {
+    const isOpen = ({ tally, isRefuted }: Tried): boolean =>
+      !isRefuted && (this.#decide(tally) === 'open' || (!this.#parts.isExact && tally.tries < FRESH_TRIES))
+    for (;;) {
+      const open = this.#countsOf(this.#best() as Timeline).filter(({ tried }) => isOpen(tried))
+      const next = open.toReversed().sort((a, b) => this.#evidenceFor(a) - this.#evidenceFor(b))[0]?.tried
+      if (next === undefined) return
+      const isHit = await this.#try(next)
+      if (isHit === undefined && !next.isRefuted) return
+      if (isHit) await this.#attempt([next.timeline], this.#isBold)
+    }
+  }
+
+  /** The part with the least evidence is the likeliest to go. Larger schedules count too, and so does a plan that broke without it. */
+  #evidenceFor(part: CountedPart): number {
+    const earlier = this.#accepted.slice(0, -1).flatMap((each) => this.#countsOf(each))
+    const all = [part, ...earlier.filter(({ text }) => text === part.text)].map(({ tried }) => tried)
+    const misses = all.reduce((sum, { tally }) => sum + tally.tries - tally.hits, 0)
+    return misses + (all.some(({ isIncomplete }) => isIncomplete) ? FRESH_TRIES : 0)
+  }
+
+  #countsOf(timeline: Timeline): readonly CountedPart[] {
+    const parts = this.#partsOf.get(timeline) ?? partsOf(timeline)
+    this.#partsOf.set(timeline, parts)
+    return parts.map(({ without, ...part }) => ({ ...part, tried: this.#triesOf(without) }))
+  }
+
+  /** Re-runs the best fault schedule. If it now shows the finding more rarely than the original does, it is discarded. */
   async #confirm(): Promise<boolean> {
-    const best = this.#accepted.at(-1)
-    if (best === undefined || this.#parts.isExact) return true
-    const tried = this.#triesOf(best)
+    if (this.#parts.isExact) return true
+    const tried = this.#triesOf(this.#best() as Timeline)
+    const isRejected = () => tried.fresh.tries >= FRESH_TRIES && this.#decide(tried.fresh) === 'rejected'
     while (tried.fresh.tries < FRESH_TRIES || this.#decide(tried.fresh) === 'open') {
       if ((await this.#try(tried, true)) === undefined) break
     }
-    if (tried.fresh.tries < FRESH_TRIES || this.#decide(tried.fresh) !== 'rejected') return true
+    if (!isRejected() || this.#accepted.length === 0) return true
+    if (!this.#isRateKnown) {
+      this.#isRateKnown = true
+      await this.#measureOriginal(ORIGINAL_HITS, FRESH_TRIES)
+      return false
+    }
+    if (this.#measured === undefined) return true
     tried.isRefuted = true
+    this.#isBold = false
     this.#accepted.pop()
     this.#report()
     return false
@@ -182,41 +245,70 @@ class Search {
   }
 
   async #try(tried: Tried, isFresh = false): Promise<boolean | undefined> {
-    const best = this.#accepted.at(-1)
-    // Reserve enough time for the final runs that confirm the best fault schedule.
-    const reserve: Timeline[] =
-      best === undefined || isFresh || this.#parts.isExact ? [] : Array(FRESH_TRIES).fill(best)
-    const canTry = !this.#hasEnded && this.#parts.hasTimeFor([tried.timeline, ...reserve])
-    const isHit = canTry ? await this.#parts.shows(tried.timeline) : undefined
-    if (isHit === undefined) {
+    const canTry = !this.#hasEnded && this.#parts.hasTimeFor([tried.timeline, ...(isFresh ? [] : this.#reserve())])
+    const outcome = canTry ? await this.#parts.shows(tried.timeline) : undefined
+    if (outcome === 'impossible') {
+      tried.isRefuted = true
+      return undefined
+    }
+    if (outcome === undefined) {
       this.#isCutShort = true
       this.#hasEnded ||= canTry
       return undefined
     }
+    const isHit = outcome === true
+    if (outcome === 'incomplete') tried.isIncomplete = true
     tried.tally = withTry(tried.tally, isHit)
     if (isFresh) tried.fresh = withTry(tried.fresh, isHit)
     this.#report()
     return isHit
   }
 
+  /** Returns the runs for which time must be left after the next try. */
+  #reserve(): readonly Timeline[] {
+    const best = this.#accepted.at(-1)
+    if (best === undefined || this.#parts.isExact) return []
+    if (this.#isNarrowing) return Array(FRESH_TRIES * (2 + this.#countsOf(best).length)).fill(best)
+    return Array(Math.max(0, FRESH_TRIES - this.#triesOf(best).fresh.tries)).fill(best)
+  }
+
   #triesOf(timeline: Timeline): Tried {
+    const known = this.#triedByIdentity.get(timeline)
+    if (known !== undefined) return known
     const key = this.#parts.keyOf(timeline)
     const tried = this.#tried.get(key) ?? { timeline, tally: NO_TRIES, fresh: NO_TRIES, isRefuted: false }
     this.#tried.set(key, tried)
+    this.#triedByIdentity.set(timeline, tried)
     return tried
   }
 
-  /** Returns the smallest accepted fault schedule or, if none was accepted, the one that showed the anomaly most reliably. */
+  /** Returns the best fault schedule or, if there is none, the one that showed the finding most reliably. */
   #found(): Found | undefined {
-    const best = this.#accepted.at(-1)
-    const shown =
-      best === undefined ? [...this.#tried.values()].filter(({ tally }) => tally.hits > 0) : [this.#triesOf(best)]
-    const [first] = shown.toSorted((a, b) => compareEvidence(b.tally, a.tally) || compareSize(a.timeline, b.timeline))
-    return first && { timeline: first.timeline, tally: first.tally, fresh: first.fresh }
+    const best = this.#best()
+    const shown = [...this.#tried.values()]
+      .filter(({ tally }) => tally.hits > 0)
+      .sort((a, b) => compareSize(a.timeline, b.timeline))
+    const first = best ? this.#triesOf(best) : shown.toSorted((a, b) => compareEvidence(b.tally, a.tally))[0]
+    const [least] = shown
+    if (first === undefined || least === undefined) return undefined
+    const { timeline, tally, fresh } = first
+    const parts = this.#countsOf(timeline).map(({ tried, ...part }) => ({ ...part, without: tried.tally }))
+    const isSmaller = compareSize({ ...least.timeline, isByRole: timeline.isByRole }, timeline) < 0
+    return {
+      timeline,
+      tally,
+      fresh,
+      parts,
+      ...(isSmaller && { smallest: { timeline: least.timeline, tally: least.tally } }),
+    }
   }
 
   #report(): void {
     const found = this.#found()
     if (found !== undefined) this.#parts.onResult?.(found)
   }
+}
+
+function isCalm({ faults, lines }: Timeline): boolean {
+  return faults.length === 0 && lines === undefined
 }

@@ -1,4 +1,4 @@
-/** Shrinks the faults of an invalid run to a small plan that shows the same anomaly. search.ts describes how. */
+/** Shrinks the faults and settings of a run to a small plan that shows the same finding. search.ts describes how. */
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { hostname } from 'node:os'
@@ -21,7 +21,7 @@ export type ShrinkRunOptions = {
   readonly onKept?: (shrunk: ShrunkPlan) => void
 }
 
-/** Rejects with UsageError NOT_REPRODUCED if no try showed the anomaly. */
+/** Rejects with UsageError NOT_REPRODUCED if no try showed the finding. */
 export async function shrinkRun(
   failed: FailedRun,
   options: ShrinkRunOptions,
@@ -36,16 +36,16 @@ export async function shrinkRun(
     `the folder ${scratch}`,
   )
   let shrunk: ShrunkPlan | undefined
+  const tries = new ShrinkTries(failed, scratch, options.budgetMs, observer)
+  const folder = new ShrunkFolder(failed, options.out, observer)
   try {
-    const tries = new ShrinkTries(failed, scratch, options.budgetMs, observer)
-    const folder = new ShrunkFolder(failed, options.out, observer)
     const { isCutShort } = await search(failed.timeline, failed.witnesses, {
       isExact: failed.isSimulated,
       keyOf: (timeline) => tries.keyOf(timeline),
       shows: (timeline) => tries.shows(timeline),
       hasTimeFor: (timelines) => tries.hasTimeFor(timelines),
       onResult(found) {
-        shrunk = folder.keep(found, tries.exampleOf(found.timeline) as ExampleRun)
+        shrunk = folder.keep(found, (timeline) => tries.exampleOf(timeline) as ExampleRun)
         options.onKept?.(shrunk)
       },
     })
@@ -61,19 +61,20 @@ export async function shrinkRun(
     throw error
   } finally {
     await removeScratch()
+    folder.writeReports()
   }
 }
 
-function notReproduced({ directory, anomaly, isSimulated }: FailedRun, tries: number, isCutShort: boolean): UsageError {
+function notReproduced({ directory, finding, isSimulated }: FailedRun, tries: number, isCutShort: boolean): UsageError {
   const why = isSimulated
     ? 'The run was probably made by another version of ordeal or of a plugin.'
-    : 'The anomaly is too rare to shrink. Look for a run that shows it more often, for example with a longer --time or more faults.'
+    : 'The finding is too rare to shrink. Look for a run that shows it more often, for example with a longer --time or more faults.'
   const what =
     tries === 0
       ? 'the time was too short for a single try'
-      : `${anomaly.name} did not appear again in ${counted(tries, 'try', 'tries')}`
+      : `${finding.name} did not appear again in ${counted(tries, 'try', 'tries')}`
   return new UsageError('NOT_REPRODUCED', what, {
     hint: isCutShort ? 'The time ran out. Give more with --time.' : why,
-    facts: { directory, checker: anomaly.checker, anomaly: anomaly.name, tries },
+    facts: { directory, checker: finding.checker, anomaly: finding.name, tries },
   })
 }

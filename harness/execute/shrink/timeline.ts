@@ -8,11 +8,11 @@ export type TimedFault = {
   readonly forNs: number
   /** The fault, with its nodes given by name. The action's own `forNs` is ignored. */
   readonly action: FaultAction
-  /** A fault at a log line waits for that line from `atNs` on, and `forNs` counts from the line. */
-  readonly waits?: Required<Pick<PlanStep, 'when' | 'withinNs'>>
+  /** A fault with a trigger waits for its event from `atNs` on, and `forNs` counts from the injection. */
+  readonly waits?: Required<Pick<PlanStep, 'when' | 'withinNs'>> & Pick<PlanStep, 'afterNs'>
   /** The node that led when the fault began in the original run, and since when. It is absent if no leader was seen. */
   readonly led?: LeaderSeen
-  /** The higher this number, the more likely the fault caused the anomaly. */
+  /** The higher this number, the earlier the fault is tried as the cause of the finding. */
   readonly suspicion: number
 }
 
@@ -22,20 +22,29 @@ export type Timeline = {
   readonly timeNs: number
   /** If true, the faults target nodes by role, such as `leader`. Otherwise they target nodes by name. */
   readonly isByRole: boolean
+  /** Those of the user's settings that the run has, such as 'fsync=off'. */
+  readonly settings: readonly string[]
+  /** An assertion needs the user's own plan. The timeline then has no `faults`, but the lines of that plan that still inject one. */
+  readonly lines?: readonly { readonly place: string; readonly text: string }[]
 }
 
-/** Flattens the plan that a run of `timeNs` wrote. Faults that were skipped hit no node, and are left out. */
-export function timelineOf(written: FaultPlan, timeNs: number, leaders: readonly LeaderSeen[]): Timeline {
-  const faults = stepsIn(written.body).flatMap(({ action, atNs = 0, when, withinNs = WITHIN_NS }): TimedFault[] => {
+/** A step of the plan that a run wrote, with what the run says about its fault. */
+export type SuspectStep = PlanStep & { readonly suspicion?: number }
+
+/** Lays out the steps of a run of `timeNs`. Faults that were skipped hit no node, and are left out. */
+export function timelineOf(steps: readonly SuspectStep[], timeNs: number, leaders: readonly LeaderSeen[]): Timeline {
+  const faults = steps.flatMap((step): TimedFault[] => {
+    const { action, atNs = 0, when, withinNs = WITHIN_NS, afterNs, suspicion = 0 } = step
     if ((action.do !== 'fault' && action.do !== 'cut') || nodesOf(action).length === 0) return []
     const led = leaderAt(atNs, action, leaders)
     const forNs = action.forNs ?? Math.max(1, timeNs - atNs)
-    return [{ atNs, forNs, action, ...(when && { waits: { when, withinNs } }), ...(led && { led }), suspicion: 0 }]
+    const waits = when && { when, withinNs, ...(afterNs && { afterNs }) }
+    return [{ atNs, forNs, action, ...(waits && { waits }), ...(led && { led }), suspicion }]
   })
-  return { faults: inOrder(faults), timeNs, isByRole: false }
+  return { faults: inOrder(faults), timeNs, isByRole: false, settings: [] }
 }
 
-function stepsIn(body: FaultPlan['body']): readonly PlanStep[] {
+export function stepsIn(body: FaultPlan['body']): readonly PlanStep[] {
   if (typeof body === 'function') return []
   return body.flatMap((step) => (step.action.do === 'steps' ? step.action.bodies.flatMap(stepsIn) : [step]))
 }
@@ -55,7 +64,7 @@ export function inOrder(faults: readonly TimedFault[]): readonly TimedFault[] {
 
 /** Returns the latest time at which the fault may end. */
 export function endOf({ atNs, forNs, waits }: TimedFault): number {
-  return atNs + (waits?.withinNs ?? 0) + forNs
+  return atNs + (waits?.withinNs ?? 0) + (waits?.afterNs ?? 0) + forNs
 }
 
 export function nodesOf(action: FaultAction): readonly string[] {
@@ -67,12 +76,12 @@ export function namesIn(choice: NodeChoice): readonly string[] {
   return 'role' in choice ? [] : choice.flatMap(namesIn)
 }
 
-export function sizeOf({ faults, timeNs }: Timeline): PlanSize {
-  return { faults: faults.length, timeNs }
+export function sizeOf({ faults, lines = [], timeNs }: Timeline): PlanSize {
+  return { faults: faults.length + lines.length, timeNs }
 }
 
 /**
- * Orders fault schedules by the number of faults, then by the number of nodes hit, and then by time. In a tie, one that
+ * Orders fault schedules by the numbers of faults, of settings and of nodes hit, and then by time. In a tie, one that
  * targets leader and followers is smaller than one that names nodes, because it also works when another node leads.
  */
 export function compareSize(a: Timeline, b: Timeline): number {
@@ -80,11 +89,12 @@ export function compareSize(a: Timeline, b: Timeline): number {
   return first.map((figure, i) => figure - (second[i] as number)).find((difference) => difference !== 0) ?? 0
 }
 
-function figuresOf({ faults, timeNs, isByRole }: Timeline): readonly number[] {
+function figuresOf({ faults, lines = [], settings, timeNs, isByRole }: Timeline): readonly number[] {
   const sum = (figure: (fault: TimedFault) => number) => faults.reduce((total, fault) => total + figure(fault), 0)
   const isByName = !isByRole && faults.length > 0
   return [
-    faults.length,
+    faults.length + lines.length,
+    settings.length,
     sum(({ action }) => nodesOf(action).length),
     timeNs + sum(({ forNs }) => forNs),
     Number(isByName),

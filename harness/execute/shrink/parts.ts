@@ -1,0 +1,36 @@
+/** Lists the parts of a timeline that can be left out one by one, in the words of a result. */
+import { durationText } from '../../core/plan/quantity.ts'
+import { IT } from '../../core/plan/step.ts'
+import { actionText, triggerText } from '../../core/plan/text.ts'
+import type { PartCount } from '../../core/results/shrunk-plan.ts'
+import { namesIn, type TimedFault, type Timeline } from './timeline.ts'
+
+export type Part = Pick<PartCount, 'kind' | 'text'> & {
+  /** The timeline without this part. Everything else keeps its time. */
+  readonly without: Timeline
+}
+
+export function partsOf(timeline: Timeline): readonly Part[] {
+  const { faults, lines = [], settings, isByRole } = timeline
+  const others = <Item>(items: readonly Item[], item: Item) => items.filter((each) => each !== item)
+  const part = (kind: Part['kind'], text: string, rest: Partial<Timeline>): Part => ({
+    kind,
+    text,
+    without: { ...timeline, ...rest },
+  })
+  return [
+    ...faults.map((fault) => part('fault', faultText(fault, isByRole), { faults: others(faults, fault) })),
+    ...lines.map((line) => part('fault', `${line.text} in ${line.place}`, { lines: others(lines, line) })),
+    ...settings.map((setting) => part('setting', setting, { settings: others(settings, setting) })),
+  ]
+}
+
+function faultText({ action, atNs, waits, led }: TimedFault, isByRole: boolean): string {
+  const when =
+    waits === undefined ? `at ${durationText(atNs)}` : `at ${triggerText({ ...waits.when, nodes: undefined })}`
+  if (action.do === 'cut') return `${isByRole ? actionText(action).split(' ')[0] : actionText(action)} ${when}`
+  const nodes = namesIn(action.nodes)
+  // The plan may choose any node by its role, so only the leader can be named.
+  const ofRole = nodes.length > 1 ? `${nodes.length} nodes` : nodes[0] === led?.leader ? 'the leader' : 'a node'
+  return `${action.family} of ${isByRole || nodes.includes(IT) ? ofRole : nodes.join(', ')} ${when}`
+}

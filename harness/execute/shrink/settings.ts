@@ -1,0 +1,68 @@
+/** Finds the settings that the user gave to a stored run, and prepares the same run without some of them. */
+import { defaultsOf } from '../../contracts/declared-by.ts'
+import { defaultsOfLength, type Settings } from '../../contracts/options.ts'
+import { impliedBy } from '../../contracts/settings-in-force.ts'
+import { optionsOfRun } from '../../contracts/workload.ts'
+import { assignmentsOf, only, partOf } from '../../core/configuration.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { checkScenario } from '../../scenario/check-scenario.ts'
+import { configure } from '../../scenario/configure.ts'
+import type { PreparedRun } from '../../scenario/prepare-run.ts'
+
+/** Returns the assignments that came from `--set` or from a configuration file, and that differ from what ordeal would have chosen. */
+export function givenSettings(run: PreparedRun): readonly string[] {
+  const { settings, configuration } = run.scenario
+  const [defaults, usual] = [defaultsOf(run), usualSettings(run)]
+  const isGiven = (name: string): boolean => {
+    if (configuration === undefined || name in configuration.set) return true
+    const isAssumed = configuration.safety?.some((row) => row.name === name && row.isDefault) === true
+    return partOf(name) !== undefined && hasFiles(run.scenario) && !isAssumed
+  }
+  return assignmentsOf(only(settings, (name, value) => isGiven(name) && ![defaults[name], usual[name]].includes(value)))
+}
+
+/** Returns the run with only these of the settings that the `original` was given. Throws UsageError if the run is impossible without the others. */
+export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: readonly string[]): PreparedRun {
+  const removed = givenSettings(original).filter((each) => !kept.includes(each))
+  if (removed.length === 0) return run
+  const { system, workload } = run
+  const { configuration: _, ...scenario } = run.scenario
+  const { nodes, version, upgradeTo, attached, isolation, election } = scenario
+  const set = assignmentsOf(asOptions(original)).filter((each) => !removed.includes(each))
+  const place = { nodes, version, isAttached: attached !== undefined, functions: Object.keys(workload.schema) }
+  const options = { set, ...(upgradeTo && { upgradeTo }) }
+  const { configuration, ...chosen } = configure(system, options, { ...place, workloadOptions: workload.options })
+  const settings = { ...usualSettings(run), ...chosen.defaults, ...chosen.settings }
+  const changed = {
+    ...scenario,
+    settings,
+    ...(configuration && { configuration }),
+    ...(isolation && { isolation: system.isolation?.(settings) }),
+    ...(election && { election: system.election?.(settings) }),
+  }
+  return { ...run, scenario: checkScenario(changed, run, run.faultPlans) }
+}
+
+function usualSettings(run: PreparedRun): Settings {
+  const { system, workload, scenario } = run
+  const ofLength = defaultsOfLength(optionsOfRun(system, workload), (scenario.rate * scenario.timeMs) / 1000)
+  return { ...defaultsOf(run), ...ofLength, ...system.usual?.settings?.(scenario.nodes, []) }
+}
+
+/** Returns the arguments of `--set` that give the run's settings without its files, since a key cannot be taken out of the user's file. */
+function asOptions(run: PreparedRun): Settings {
+  const { settings, configuration, attached } = run.scenario
+  if (configuration !== undefined && !hasFiles(run.scenario) && attached === undefined) return configuration.set
+  const [defaults, usual] = [defaultsOf(run), usualSettings(run)]
+  // The vendor's keys imply these settings of ordeal again, as long as they are there.
+  const implied = impliedBy(run.system.configuration?.aliases ?? [], settings).flatMap(({ alias }) =>
+    alias.values ? alias.setting : [],
+  )
+  const isChosen = (name: string, value: string) =>
+    value !== usual[name] || value !== defaults[name] || configuration?.set[name] !== undefined
+  return only(settings, (name, value) => isChosen(name, value) && !implied.includes(name))
+}
+
+function hasFiles({ configuration }: Scenario): boolean {
+  return Object.keys(configuration?.files ?? {}).length > 0
+}
