@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { neededSentences } from '../../reports/needed-parts.ts'
 import { planSizeText, shrunkComment, shrunkPlanText } from '../../reports/text/shrink.ts'
 
 const RESULT = {
@@ -13,6 +14,14 @@ const RESULT = {
   isSimulated: false,
   runs: { hits: 9, tries: 10 },
   freshRuns: { hits: 4, tries: 5 },
+  settings: ['acks=1'],
+  counts: {
+    finding: 'lost-write',
+    isSimulated: false,
+    runs: { hits: 9, tries: 10 },
+    parts: [],
+    removed: { faults: 15, settings: [] },
+  },
   tries: 17,
   seconds: 480,
   ended: 'complete',
@@ -27,12 +36,44 @@ describe('the text of a shrunk plan', () => {
 
   it('warns if the time ran out before any fresh run, in the file too', () => {
     const early = { ...RESULT, freshRuns: { hits: 0, tries: 0 }, ended: 'out-of-time' }
-    expect(shrunkPlanText(early)).toMatch(/real rate may be lower.*\n.*the time ran out/)
+    expect(shrunkPlanText(early)).toMatch(/real rate may be lower.*the time ran out/s)
     expect(shrunkComment(early)).toContain('real rate may be lower')
   })
 
   it('does not call the original plan shrunk', () => {
-    expect(shrunkPlanText({ ...RESULT, after: RESULT.before })).toMatch(/^The plan still has 16 faults in 60\.0 s\n/)
+    expect(shrunkPlanText({ ...RESULT, after: RESULT.before })).toMatch(
+      /^The plan still has 16 faults in 60\.0 s \(1 setting\)\n/,
+    )
+  })
+
+  it('names a smaller plan that failed less often', () => {
+    const smallest = {
+      size: { faults: 1, timeNs: 3e9 },
+      settings: [],
+      runs: { hits: 1, tries: 4 },
+      file: 'runs/b/smallest.yaml',
+    }
+    expect(shrunkPlanText({ ...RESULT, smallest }).replaceAll(/\s+/g, ' ')).toContain(
+      'ever failed has 1 fault in 3.0 s. It failed in 1 of 4 runs: runs/b/smallest.yaml',
+    )
+  })
+})
+
+describe('the sentences on what a finding needs', () => {
+  const sentences = (hits, tries, ...counts) => {
+    const parts = counts.map(([text, hits, tries]) => ({ kind: 'setting', text, without: { hits, tries } }))
+    return neededSentences({ shrunk: { ...RESULT.counts, runs: { hits, tries }, parts } })
+  }
+
+  it('call a part needed only if the counts rule out luck', () => {
+    expect(sentences(6, 6, ['a=1', 0, 5], ['b=1', 0, 1], ['c=1', 1, 5], ['d=1', 0, 0])).toBe(
+      'This plan showed lost-write in 6 of 6 runs. Needed: a=1 (without it, 0 of 5). Too few runs to tell: b=1 (without it, 0 of 1). ' +
+        'Not always needed: c=1 (without it, 1 of 5). Not tried without: d=1. Removed from the original run: 15 faults.',
+    )
+  })
+
+  it('do not call a part needed for a finding that is rare with it too', () => {
+    expect(sentences(3, 10, ['a=1', 0, 5])).toContain('Too few runs to tell: a=1')
   })
 })
 

@@ -3,15 +3,18 @@ import { durationText } from '../../core/plan/quantity.ts'
 import { IT } from '../../core/plan/step.ts'
 import { actionText, triggerText } from '../../core/plan/text.ts'
 import type { PartCount } from '../../core/results/shrunk-plan.ts'
+import { mostSuspectFirst } from './suspects.ts'
 import { namesIn, type TimedFault, type Timeline } from './timeline.ts'
 
 export type Part = Pick<PartCount, 'kind' | 'text'> & {
   /** The timeline without this part. Everything else keeps its time. */
   readonly without: Timeline
+  readonly isPrimeSuspect?: boolean
 }
 
 export function partsOf(timeline: Timeline): readonly Part[] {
   const { faults, lines = [], settings, isByRole } = timeline
+  const [prime] = mostSuspectFirst(faults)
   const others = <Item>(items: readonly Item[], item: Item) => items.filter((each) => each !== item)
   const part = (kind: Part['kind'], text: string, rest: Partial<Timeline>): Part => ({
     kind,
@@ -19,7 +22,10 @@ export function partsOf(timeline: Timeline): readonly Part[] {
     without: { ...timeline, ...rest },
   })
   return [
-    ...faults.map((fault) => part('fault', faultText(fault, isByRole), { faults: others(faults, fault) })),
+    ...faults.map((fault) => ({
+      ...part('fault', faultText(fault, isByRole), { faults: others(faults, fault) }),
+      isPrimeSuspect: fault === prime,
+    })),
     ...lines.map((line) => part('fault', `${line.text} in ${line.place}`, { lines: others(lines, line) })),
     ...settings.map((setting) => part('setting', setting, { settings: others(settings, setting) })),
   ]

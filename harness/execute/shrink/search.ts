@@ -11,7 +11,7 @@
  */
 import type { HitCount, PartCount } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'
-import { partsOf } from './parts.ts'
+import { type Part, partsOf } from './parts.ts'
 import { narrowFaults, removeParts } from './passes.ts'
 import { compareEvidence, decide, NO_TRIES, type RateDecision, RELIABLE, rateOf, withTry } from './rate-test.ts'
 import { guesses, untilFinding, type Witnesses } from './suspects.ts'
@@ -59,7 +59,7 @@ export type SearchResult = {
 
 type Tried = { readonly timeline: Timeline; tally: HitCount; fresh: HitCount; isRefuted: boolean; isIncomplete?: true }
 
-type CountedPart = Omit<PartCount, 'without'> & { readonly tried: Tried }
+type CountedPart = Omit<Part, 'without'> & { readonly tried: Tried }
 
 /** The result is run afresh this many times, and as often without each of its parts. */
 const FRESH_TRIES = 5
@@ -79,8 +79,7 @@ class Search {
   readonly #portable: Timeline
   readonly #hasRoles: boolean
   readonly #tried = new Map<string, Tried>()
-  readonly #triedByIdentity = new WeakMap<Timeline, Tried>()
-  readonly #partsOf = new WeakMap<Timeline, ReturnType<typeof partsOf>>()
+  readonly #counts = new WeakMap<Timeline, readonly CountedPart[]>()
   /** The fault schedules that reproduced the finding, each smaller than the one before it. */
   readonly #accepted: Timeline[] = []
   /** The original fault schedule, with targets either as roles (leader) or as names (n1), whichever reproduced the finding better. */
@@ -151,11 +150,11 @@ class Search {
     for (const candidate of candidates.flatMap((each) => this.#formsOf(each))) {
       if (compareSize(candidate, this.#best() ?? this.#original) >= 0) continue
       const tried = this.#triesOf(candidate)
-      if (tried.isRefuted || this.#isCalmerThanRejected(candidate)) continue
+      if (tried.isRefuted || isBroken(tried) || this.#isCalmerThanRejected(candidate)) continue
       // As a safety margin, removing all faults is accepted only if the finding also appears in a fault-free run a third as long.
       if (isCalm(candidate) && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
       const decision = () => (isBold && tried.tally.hits > 0 ? 'accepted' : this.#decide(tried.tally))
-      while (decision() === 'open' && (await this.#try(tried)) !== undefined);
+      while (decision() === 'open' && !isBroken(tried) && (await this.#try(tried)) !== undefined);
       if (decision() !== 'accepted') continue
       this.#accepted.push(candidate)
       this.#report()
@@ -195,7 +194,8 @@ class Search {
       !isRefuted && (this.#decide(tally) === 'open' || (!this.#parts.isExact && tally.tries < FRESH_TRIES))
     for (;;) {
       const open = this.#countsOf(this.#best() as Timeline).filter(({ tried }) => isOpen(tried))
-      const next = open.toReversed().sort((a, b) => this.#evidenceFor(a) - this.#evidenceFor(b))[0]?.tried
+      const ranked = open.map((part) => ({ tried: part.tried, evidence: this.#evidenceFor(part) }))
+      const next = ranked.toReversed().sort((a, b) => a.evidence - b.evidence)[0]?.tried
       if (next === undefined) return
       const isHit = await this.#try(next)
       if (isHit === undefined && !next.isRefuted) return
@@ -203,18 +203,20 @@ class Search {
     }
   }
 
-  /** The part with the least evidence is the likeliest to go. Larger schedules count too, and so does a plan that broke without it. */
+  /** The part with the least evidence is the likeliest to go. Misses of larger schedules count, and so do suspicion and a broken plan. */
   #evidenceFor(part: CountedPart): number {
     const earlier = this.#accepted.slice(0, -1).flatMap((each) => this.#countsOf(each))
     const all = [part, ...earlier.filter(({ text }) => text === part.text)].map(({ tried }) => tried)
     const misses = all.reduce((sum, { tally }) => sum + tally.tries - tally.hits, 0)
-    return misses + (all.some(({ isIncomplete }) => isIncomplete) ? FRESH_TRIES : 0)
+    return misses + (part.isPrimeSuspect ? 2 : 0) + (all.some(isBroken) ? FRESH_TRIES : 0)
   }
 
   #countsOf(timeline: Timeline): readonly CountedPart[] {
-    const parts = this.#partsOf.get(timeline) ?? partsOf(timeline)
-    this.#partsOf.set(timeline, parts)
-    return parts.map(({ without, ...part }) => ({ ...part, tried: this.#triesOf(without) }))
+    const parts =
+      this.#counts.get(timeline) ??
+      partsOf(timeline).map(({ without, ...part }) => ({ ...part, tried: this.#triesOf(without) }))
+    this.#counts.set(timeline, parts)
+    return parts
   }
 
   /** Re-runs the best fault schedule. If it now shows the finding more rarely than the original does, it is discarded. */
@@ -231,7 +233,8 @@ class Search {
       await this.#measureOriginal(ORIGINAL_HITS, FRESH_TRIES)
       return false
     }
-    if (this.#measured === undefined) return true
+    // A larger schedule that cannot be measured any more would be a worse result.
+    if (this.#measured === undefined || !this.#parts.hasTimeFor(this.#runsToSettle(tried.timeline))) return true
     tried.isRefuted = true
     this.#isBold = false
     this.#accepted.pop()
@@ -268,17 +271,19 @@ class Search {
   #reserve(): readonly Timeline[] {
     const best = this.#accepted.at(-1)
     if (best === undefined || this.#parts.isExact) return []
-    if (this.#isNarrowing) return Array(FRESH_TRIES * (2 + this.#countsOf(best).length)).fill(best)
+    if (this.#isNarrowing) return this.#runsToSettle(best)
     return Array(Math.max(0, FRESH_TRIES - this.#triesOf(best).fresh.tries)).fill(best)
   }
 
+  /** Returns the runs that it takes to accept such a schedule, to confirm it, and to count the tries without its parts. */
+  #runsToSettle(timeline: Timeline): readonly Timeline[] {
+    return Array(FRESH_TRIES * (2 + this.#countsOf(timeline).length)).fill(timeline)
+  }
+
   #triesOf(timeline: Timeline): Tried {
-    const known = this.#triedByIdentity.get(timeline)
-    if (known !== undefined) return known
     const key = this.#parts.keyOf(timeline)
     const tried = this.#tried.get(key) ?? { timeline, tally: NO_TRIES, fresh: NO_TRIES, isRefuted: false }
     this.#tried.set(key, tried)
-    this.#triedByIdentity.set(timeline, tried)
     return tried
   }
 
@@ -292,7 +297,7 @@ class Search {
     const [least] = shown
     if (first === undefined || least === undefined) return undefined
     const { timeline, tally, fresh } = first
-    const parts = this.#countsOf(timeline).map(({ tried, ...part }) => ({ ...part, without: tried.tally }))
+    const parts = this.#countsOf(timeline).map(({ kind, text, tried }) => ({ kind, text, without: tried.tally }))
     const isSmaller = compareSize({ ...least.timeline, isByRole: timeline.isByRole }, timeline) < 0
     return {
       timeline,
@@ -307,6 +312,11 @@ class Search {
     const found = this.#found()
     if (found !== undefined) this.#parts.onResult?.(found)
   }
+}
+
+/** A plan whose steps could not happen will hardly show the finding in a further try. */
+function isBroken({ isIncomplete, tally }: Tried): boolean {
+  return isIncomplete === true && tally.hits === 0
 }
 
 function isCalm({ faults, lines }: Timeline): boolean {

@@ -4,6 +4,7 @@
  */
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { listed } from '../../../reports/format.ts'
 import { shrunkComment } from '../../../reports/text/shrink.ts'
 import { shownHistory } from '../../core/history/before-closing.ts'
 import { planText } from '../../core/plan/write.ts'
@@ -61,7 +62,7 @@ export class ShrunkFolder {
       isSimulated,
       runs: tally,
       freshRuns: fresh,
-      counts: this.#countsOf(found),
+      counts: this.#countsOf(found, example.record),
       ...(smallest && {
         smallest: {
           size: sizeOf(smallest.timeline),
@@ -103,13 +104,19 @@ export class ShrunkFolder {
     }
   }
 
-  #countsOf({ timeline, tally, parts }: Found): ShrinkCounts {
+  #countsOf({ timeline, tally, parts }: Found, { faults }: RunRecord): ShrinkCounts {
     const { finding, isSimulated, timeline: original } = this.#failed
     const removed = {
       faults: sizeOf(original).faults - sizeOf(timeline).faults,
       settings: original.settings.filter((each) => !timeline.settings.includes(each)),
     }
-    return { finding: finding.name, isSimulated, runs: tally, parts, removed }
+    // With one seed a role always falls to the same node, so it may be the node that is needed, and not its role.
+    const named = parts.map((part, i) =>
+      isSimulated && timeline.isByRole && part.kind === 'fault' && faults.length === timeline.faults.length
+        ? { ...part, text: `${part.text}, which hit ${listed(faults[i]?.nodes ?? [])}` }
+        : part,
+    )
+    return { finding: finding.name, isSimulated, runs: tally, parts: named, removed }
   }
 
   /** A YAML comment goes at the end of its file, so that the plan's steps stay on the lines that the report names. */

@@ -1,21 +1,26 @@
 import { expect, it } from 'vitest'
 import { planText } from '../../../../harness/core/plan/write.ts'
 import { stepsOf } from '../../../../harness/execute/shrink/roles.ts'
-import { guesses, withSuspicion } from '../../../../harness/execute/shrink/suspects.ts'
+import { guesses } from '../../../../harness/execute/shrink/suspects.ts'
 import { CLUSTER, fault, timeline } from './timelines.ts'
 
-const hold = (at, pattern) => ({ ...fault(at, 'hold', 'it', 4), when: { on: 'log', pattern }, withinNs: 5e9 })
+const hold = (at, pattern) => ({
+  ...fault(at, 'hold', 'it', 4),
+  when: { on: 'log', pattern, isExact: true },
+  withinNs: 5e9,
+  suspicion: Number(pattern === 'line 20'),
+})
 
 it('first tries the likeliest hold repeatedly, with only the fault that provoked its line', () => {
   const trials = [10, 20, 30].flatMap((at) => [fault(at, 'kill', 'leader', 0.3), hold(at + 0.2, `line ${at}`)])
-  const [first] = guesses({ ...withSuspicion(timeline(trials), [[{ timeNs: 26e9 }]]), isByRole: true })
+  const [first] = guesses({ ...timeline(trials), isByRole: true })
   expect(planText({ name: 'plan', timeNs: first.timeNs, body: stepsOf(first, CLUSTER) })).toBe(
     `time: 24.4s
 steps:
   - { at: 2s, kill: leader, for: 300ms }
-  - { at: 2.2s, when: { log: "/line 20/" }, within: 5s, hold: it, for: 4s, background: true }
+  - { at: 2.2s, when: { log: "/line 20/" }, exact: true, within: 5s, hold: it, for: 4s, background: true }
   - { at: 13.2s, kill: leader, for: 300ms }
-  - { at: 13.4s, when: { log: "/line 20/" }, within: 5s, hold: it, for: 4s, background: true }
+  - { at: 13.4s, when: { log: "/line 20/" }, exact: true, within: 5s, hold: it, for: 4s, background: true }
 `,
   )
 })

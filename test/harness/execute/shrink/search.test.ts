@@ -11,12 +11,13 @@ const PAUSES = [3, 8, 13, 18, 23, 38, 43, 48, 53].map((at, i) => fault(at, 'paus
 /** The partition of the leader at 30 s and the kill during it are the causes. The pauses and the clock are noise. */
 const ORIGINAL = timeline([
   ...PAUSES,
-  fault(30, 'partition', 'n1', 5),
-  fault(33, 'kill', 'n1', 4),
+  { ...fault(30, 'partition', 'n1', 5), suspicion: 2 },
+  { ...fault(33, 'kill', 'n1', 4), suspicion: 1 },
   fault(56, 'clock', 'n2', 3),
 ])
 const AT_31_S = [[{ timeNs: 31e9, node: 'n1' }]]
 
+const keyOf = (plan) => JSON.stringify([stepsOf(plan, CLUSTER), plan.timeNs, plan.settings])
 const named = (family) => (plan) => plan.faults.find(({ action }) => action.family === family)
 const [partitionIn, killIn, clockIn] = ['partition', 'kill', 'clock'].map(named)
 const families = ({ timeline: { faults } }) => faults.map(({ action }) => action.family)
@@ -39,12 +40,14 @@ async function shrunk(
   let seconds = 0
   const result = await search(original, witnesses, {
     isExact,
-    keyOf: (plan) => JSON.stringify([stepsOf(plan, CLUSTER), plan.timeNs]),
+    keyOf,
     hasTimeFor: (plans) => plans.reduce((sum, plan) => sum + costOf(plan), seconds) <= budget,
     onResult: (found) => reported.push(found),
     async shows(plan) {
+      const rate = rateOf(plan)
+      if (rate === 'impossible') return 'impossible'
       seconds += costOf(plan)
-      const isHit = random.integer(0, 999) < 1000 * rateOf(plan)
+      const isHit = random.integer(0, 999) < 1000 * rate
       tried.push({ plan, isHit })
       return isHit
     },
@@ -62,7 +65,7 @@ describe('the search for a smaller plan', () => {
     expect(found.timeline).toMatchObject({ isByRole: true, faults: [{ forNs: 2.5e9 }] })
     expect(found).toMatchObject({ tally: { hits: 10, tries: 10 }, fresh: { hits: 5, tries: 5 } })
     expect(Math.max(...tried.map(({ plan }) => plan.timeNs))).toBeLessThan(10e9)
-    expect([seconds < 600, isCutShort]).toEqual([true, false])
+    expect([seconds < 900, isCutShort]).toEqual([true, false])
   })
 
   it('does not shorten a fault to the very edge of what works', async () => {
@@ -80,7 +83,7 @@ describe('the search for a smaller plan', () => {
 
   it('finds that no fault is needed, and shortens the run', async () => {
     const { found } = await shrunk(({ timeNs }) => Number(timeNs >= 1.5e9))
-    expect(found.timeline).toMatchObject({ faults: [], timeNs: 15e9 })
+    expect(found.timeline).toMatchObject({ faults: [], timeNs: 9e9 })
   })
 
   it('falls back to delta debugging if the witness points at the wrong faults', async () => {
@@ -125,11 +128,11 @@ describe('the search for a smaller plan', () => {
   })
 
   it('goes back to the plan before if fresh runs refute its choice', async () => {
-    let luck = 6
+    let luck = 2
     const { found, reported } = await shrunk((plan) =>
       plan.faults.length === 0 ? Number(luck-- > 0) : cutsLeaderOff(plan, 2),
     )
-    expect(reported.some(({ timeline: { faults }, tally }) => faults.length === 0 && tally.hits === 5)).toBe(true)
+    expect(reported.some(({ timeline: { faults }, tally }) => faults.length === 0 && tally.hits === 1)).toBe(true)
     expect([families(found), found.fresh]).toEqual([['partition'], { hits: 5, tries: 5 }])
   })
 
@@ -141,10 +144,52 @@ describe('the search for a smaller plan', () => {
 
   it('reports exactly the tries that it made of its result', async () => {
     for (const { found, tried } of await forSeeds((plan) => 0.8 * cutsLeaderOff(plan, 2), { budget: 900 })) {
-      const stepsText = (plan) => JSON.stringify([stepsOf(plan, CLUSTER), plan.timeNs])
-      const own = tried.filter(({ plan }) => stepsText(plan) === stepsText(found.timeline))
+      const own = tried.filter(({ plan }) => keyOf(plan) === keyOf(found.timeline))
       expect(found.tally).toEqual({ hits: own.filter(({ isHit }) => isHit).length, tries: own.length })
     }
+  })
+
+  describe('with two faults and two settings that are needed, among six that are not', () => {
+    const settings = ['a=1', 'b=1', 'c=1', 'd=1']
+    const original = timeline(
+      [
+        ...PAUSES.slice(3, 7),
+        { ...fault(30, 'kill', 'n2', 4), suspicion: 1 },
+        { ...fault(35, 'clock', 'n2', 2), suspicion: 2 },
+      ],
+      { settings },
+    )
+    const hasAll = (plan) =>
+      Boolean(killIn(plan) && clockIn(plan)) && ['a=1', 'd=1'].every((each) => plan.settings.includes(each))
+    const options = { original, witnesses: [[{ timeNs: 37e9 }]], budget: 1200 }
+
+    it('removes the six within 20 minutes, and counts the tries without each of the rest', async () => {
+      const { found } = await shrunk((plan) => Number(hasAll(plan)), options)
+      expect([families(found), found.timeline.settings]).toEqual([
+        ['kill', 'clock'],
+        ['a=1', 'd=1'],
+      ])
+      expect(found.parts.map(({ without }) => without)).toEqual(Array(4).fill({ hits: 0, tries: 5 }))
+    })
+
+    it('mostly removes them even if only every second run fails', async () => {
+      const results = await forSeeds((plan) => 0.5 * Number(hasAll(plan)), options)
+      expect(share(results, ({ found }) => found?.parts.length === 4)).toBeGreaterThanOrEqual(0.7)
+    })
+
+    it('counts no miss for a setting without which nothing can run', async () => {
+      const { found } = await shrunk(
+        (plan) => (plan.settings.includes('a=1') ? Number(hasAll(plan)) : 'impossible'),
+        options,
+      )
+      expect(found.parts.find(({ text }) => text === 'a=1').without).toEqual({ hits: 0, tries: 0 })
+    })
+  })
+
+  it('reports the smallest plan that ever failed beside the reliable one', async () => {
+    let luck = 2
+    const { found } = await shrunk((plan) => (plan.faults.length === 0 ? Number(luck-- > 0) : cutsLeaderOff(plan, 2)))
+    expect([families(found), families(found.smallest), found.smallest.tally.hits]).toEqual([['partition'], [], 1])
   })
 
   it('ends without a result if no try shows the anomaly', async () => {
@@ -154,9 +199,7 @@ describe('the search for a smaller plan', () => {
 
   it('runs no plan twice in the simulator', async () => {
     const { found, tried } = await shrunk((plan) => Number(cutsLeaderOff(plan, 0.5) > 0), { isExact: true })
-    expect(new Set(tried.map(({ plan }) => JSON.stringify([stepsOf(plan, CLUSTER), plan.timeNs]))).size).toBe(
-      tried.length,
-    )
+    expect(new Set(tried.map(({ plan }) => keyOf(plan))).size).toBe(tried.length)
     expect([families(found), found.tally]).toEqual([['partition'], { hits: 1, tries: 1 }])
     expect(found.timeline.timeNs).toBeLessThan(1.5e9)
   })

@@ -15,8 +15,7 @@ export function fault(at, family, nodes, length) {
 }
 
 /** `leaders` maps the time of each election to its winner. */
-export function timeline(steps, { time = 60, leaders = { 0: 'n1' } } = {}) {
-  const written = { name: 'plan', body: [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }] }
+export function timeline(steps, { time = 60, leaders = { 0: 'n1' }, settings = [] } = {}) {
   const seen = Object.entries(leaders).map(([at, leader]) => ({ timeNs: Number(at) * 1e9, leader }))
-  return timelineOf(written, time * 1e9, seen)
+  return { ...timelineOf(steps, time * 1e9, seen), settings }
 }

@@ -8,10 +8,11 @@ import { temporaryFolder } from '../../../support/ordeal-command.ts'
 vi.mock('../../../../harness/execute/execute-run.ts')
 
 const HOUR_MS = 3_600_000
-const CALM = { faults: [], timeNs: 1e6, isByRole: false }
+const CALM = { faults: [], timeNs: 1e6, isByRole: false, settings: ['fsync=off'] }
 const FAILED = {
   isSimulated: false,
-  anomaly: { checker: 'log', name: 'lost-write' },
+  timeline: CALM,
+  finding: { kind: 'anomaly', checker: 'log', name: 'lost-write' },
   planOf: ({ timeNs }) => ({ name: 'shrunk', timeNs, body: [] }),
   runOf: () => ({}),
 }
@@ -22,7 +23,7 @@ function nextRunShows(name) {
   const directory = temporaryFolder()
   vi.mocked(executeRun).mockResolvedValueOnce({
     directory,
-    record: { results: [{ checker: 'log', anomalies: [{ name }] }] },
+    record: { results: [{ checker: 'log', anomalies: [{ name, ops: [] }] }] },
   })
   return directory
 }
@@ -42,6 +43,12 @@ describe('the tries of a search', () => {
     expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([true, 1, undefined])
     vi.mocked(executeRun).mockRejectedValue(NO_START)
     expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([undefined, 1, NO_START])
+  })
+
+  it('call a plan impossible if no cluster starts without one of the settings, and go on', async () => {
+    const tries = new ShrinkTries(FAILED, '', HOUR_MS, {})
+    vi.mocked(executeRun).mockRejectedValue(NO_START)
+    expect([await tries.shows({ ...CALM, settings: [] }), tries.failure]).toEqual(['impossible', undefined])
   })
 
   it('begin only if they fit into the budget', () => {
