@@ -14,6 +14,8 @@ export type Row = {
   readonly isCommand?: boolean
   /** A valid result leaves this row to `--verbose` and the page. Never set it on a warning, or on a limit of what was tested. */
   readonly isDetail?: boolean
+  /** A command is never wrapped or reworded, so that it can be copied. */
+  readonly isCommand?: boolean
 }
 
 /** Drops optional rows, the longest first, while the rows need more than `height` lines. */

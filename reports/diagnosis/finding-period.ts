@@ -1,0 +1,49 @@
+/** Says when a finding showed. If nothing says when, it may have been at any time. */
+import type { Doubt } from '../../harness/core/doubts/doubt.ts'
+import { rivalClaims } from '../../harness/core/raft/terms.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
+import type { Anomaly } from '../../harness/core/verdict.ts'
+import type { OperationView } from '../operation-view.ts'
+import { isLoss } from './dropped-data.ts'
+import type { EntryCopies } from './entry-copies.ts'
+import type { FindingPeriod } from './suspect-faults.ts'
+
+/** Returns the moment at which the simulator's trace shows a node going wrong. */
+export function tracedMoment({ inside }: RunRecord, copies: EntryCopies | undefined): FindingPeriod | undefined {
+  const wrong = inside?.events.filter(({ wrong, kind }) => wrong && kind !== 'operation') ?? []
+  const loss = copies && { timeNs: copies.loss.timeNs, nodes: [copies.loss.node] }
+  const event = loss ?? wrong.find(({ sentence }) => sentence === inside?.gist) ?? wrong[0]
+  return event && { fromNs: event.timeNs, toNs: event.timeNs, nodes: event.nodes }
+}
+
+/** `sinceNs` is the time of other evidence for the anomaly, which may precede its `witness`. */
+export function periodOfAnomaly(
+  { inside, terms, durationNs }: RunRecord,
+  { name }: Anomaly,
+  witness: readonly OperationView[],
+  sinceNs = Infinity,
+): FindingPeriod {
+  if (witness.length === 0) {
+    const timeNs = inside?.violationNs ?? rivalClaims(terms)?.[1].fromNs ?? durationNs
+    return { fromNs: timeNs < durationNs ? Math.min(sinceNs, timeNs) : 0, toNs: timeNs }
+  }
+  // A write that is its own witness may have been lost at any later time.
+  const isOpen = isLoss(name) && witness.length === 1
+  return {
+    fromNs: Math.min(sinceNs, ...witness.map(({ startNs }) => startNs)),
+    toNs: isOpen ? durationNs : Math.max(...witness.map(({ startNs, endNs }) => endNs ?? startNs)),
+    nodes: witness.flatMap(({ node }) => node ?? []),
+  }
+}
+
+/** Returns the period of a finding that leaves the verdict unknown, such as an exit or a system that did not recover. */
+export function periodOfDoubt(
+  { exits, crashes, service, durationNs }: RunRecord,
+  { code, name }: Doubt,
+): FindingPeriod {
+  const exit = code === 'unexpected-exit' ? exits?.find(({ excuse }) => excuse === undefined) : undefined
+  const { timeNs, node = '' } = exit ?? crashes?.found.find((crash) => crash.name === name)?.first ?? {}
+  if (timeNs !== undefined) return { fromNs: timeNs, toNs: timeNs, nodes: [node] }
+  const unended = service?.outages.filter(({ mostNs }) => mostNs === undefined).map(({ fromNs }) => fromNs) ?? []
+  return { fromNs: unended.length === 0 ? 0 : Math.min(...unended), toNs: durationNs }
+}
