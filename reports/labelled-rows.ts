@@ -10,8 +10,6 @@ export type Row = {
   readonly label: string
   readonly text: string
   readonly isOptional?: boolean
-  /** A command is not wrapped, so that it can be copied. */
-  readonly isCommand?: boolean
   /** A valid result leaves this row to `--verbose` and the page. Never set it on a warning, or on a limit of what was tested. */
   readonly isDetail?: boolean
   /** A command is never wrapped or reworded, so that it can be copied. */

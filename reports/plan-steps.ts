@@ -1,15 +1,12 @@
 /** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
 
-import type { History } from '../harness/core/history/history.ts'
 import { placeText } from '../harness/core/plan/text.ts'
 import { quoted } from '../harness/core/replay-command.ts'
-import { findingsOf } from '../harness/core/results/finding.ts'
+import { findingsOfRun } from '../harness/core/results/finding.ts'
 import { PLAN_CHECKER, type RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
 import { chosenSettings } from './declared.ts'
-import { type FindingMoment, momentsOf } from './finding-moments.ts'
 import { count, counted, duration, listed, seconds } from './format.ts'
-import type { Row } from './labelled-rows.ts'
 import { clipped } from './visible.ts'
 
 const MOST_PLANS = 4
@@ -122,31 +119,17 @@ export function hasFaults({ faults, crashPoints, app }: RunRecord): boolean {
   return crashPoints === undefined && faults.some(({ phases }) => phases.applied !== undefined)
 }
 
-/**
- * Returns true if `ordeal shrink` is worth suggesting: the run has a finding that did not come before the first fault, it can be
- * repeated, and it has something to remove. Only with the history is the time of an anomaly known.
- */
-export function isWorthShrinking(record: RunRecord, history?: History): boolean {
+/** Returns true if `ordeal shrink` can take the run's finding, and has something to remove. The caller checks that a fault preceded it. */
+export function isWorthShrinking(record: RunRecord): boolean {
   const { faults, replay, scenario, declared, shrunk } = record
-  const [finding] = findingsOf(record)
+  const [finding] = findingsOfRun(record)
   if (finding === undefined || shrunk !== undefined || scenario.app !== undefined) return false
   if (!hasFaults(record) || !replay.startsWith('ordeal run ')) return false
   if (finding.words !== undefined && scenario.plans?.some(({ from }) => from === undefined)) return false
   const applied = faults.filter(({ phases }) => phases.applied !== undefined)
-  const isEarly = ({ timeNs }: FindingMoment): boolean => applied.every(({ phases }) => (phases.planned ?? 0) > timeNs)
-  if (momentsOf(record, finding, history).some((moments) => moments.every(isEarly))) return false
   return applied.length + chosenSettings(scenario, declared).length > 1
 }
 
 export function shrinkCommand(folder: string | undefined): string {
   return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
-}
-
-/** Returns the rows that advise shrinking the run in this folder, or none if that is not worth it. */
-export function shrinkRows(record: RunRecord, history: History, folder: string | undefined): readonly Row[] {
-  if (folder === undefined || !isWorthShrinking(record, history)) return []
-  return [
-    { label: 'next', text: shrinkCommand(folder), isCommand: true },
-    { label: '', text: 'This finds the faults and settings that are needed.' },
-  ]
 }

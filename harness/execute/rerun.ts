@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { HarnessError } from '../core/errors.ts'
 import type { Rerun } from '../core/results/confirmation.ts'
-import { findingsOf, showsFinding } from '../core/results/finding.ts'
+import { findingsOfRun, showsFinding } from '../core/results/finding.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import type { FinishedRun } from './finished-run.ts'
@@ -67,7 +67,7 @@ async function rerunAndCompare(
     return {
       folder: relative(directory, again.directory),
       verdict: again.record.verdict,
-      same: findingsOf(record).some((found) => found.kind === 'anomaly' && showsFinding(again.record, found)),
+      same: findingsOfRun(record).some((found) => found.kind === 'anomaly' && showsFinding(again.record, found)),
       ...(simulated ? { sameHistory: sameHistory(directory, again.directory) } : {}),
     }
   } catch (error) {

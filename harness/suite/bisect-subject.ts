@@ -1,7 +1,7 @@
 import { crashText } from '../../reports/crash-sentences.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { isExpected } from '../core/results/expectation.ts'
-import { type Finding, findingNamed, findingsOf, showsFinding } from '../core/results/finding.ts'
+import { findingNamed, findingsOfRun, type RunFinding, showsFinding } from '../core/results/finding.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Failure } from '../core/results/suite-result.ts'
 import type { Verdict } from '../core/verdict.ts'
@@ -24,7 +24,7 @@ import { SEED_COUNT } from './seeds.ts'
 export type Runner = Pick<CellRunner, 'run'> & {
   readonly firstSeed: number
   /** The finding of the stored run that is being bisected. */
-  readonly finding?: Finding | undefined
+  readonly finding?: RunFinding | undefined
 }
 
 /** The test that is being bisected, with an object that runs it for each version of the system. */
@@ -68,7 +68,7 @@ export async function runnerOf(
   const scenario = { ...stored, ...tested }
   checkScenario(scenario, prepared, prepared.faultPlans)
   const record = recordIn(subjectName)
-  const finding = record && (name === undefined ? findingsOf(record)[0] : findingNamed(record, name))
+  const finding = record && (name === undefined ? findingsOfRun(record)[0] : findingNamed(record, name))
   if (record && finding?.words !== undefined) requireStoredPlans(subjectName, record.scenario, 'BAD_OPTION')
   return {
     finding,
@@ -82,7 +82,7 @@ function recordIn(folder: string): RunRecord | undefined {
 }
 
 /** Returns the failure of a run if it is the one that the search is about. */
-function soughtFailure(run: CellRun, wanted: Finding | undefined, name: string | undefined): Failure | undefined {
+function soughtFailure(run: CellRun, wanted: RunFinding | undefined, name: string | undefined): Failure | undefined {
   const { verdict, kinds, failure, found = [], folder } = run
   const isInvalid = isExpected({ verdict: 'invalid', anomaly: name }, verdict, kinds)
   // Another seed or version may show the same defect as another anomaly.
@@ -93,7 +93,7 @@ function soughtFailure(run: CellRun, wanted: Finding | undefined, name: string |
   if (record === undefined) return verdict === 'unknown' && found.includes(name ?? '') ? failure : undefined
   // A crash that fails no run is common in the logs of some systems, so it counts only if it is asked for.
   if (wanted === undefined && name === undefined)
-    return findingsOf(record).some((each) => found.includes(each.name)) ? failure : undefined
+    return findingsOfRun(record).some((each) => found.includes(each.name)) ? failure : undefined
   const finding = wanted ?? findingNamed(record, name ?? '')
   if (finding === undefined || !showsFinding(record, finding)) return undefined
   const crash = record.crashes?.found.find((each) => each.name === finding.name)

@@ -17,6 +17,7 @@ import { type FaultView, faultViews, fromItsBeginning } from '../fault-view.ts'
 import { asSentence } from '../format.ts'
 import { isolationHeadline, levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
+import { neededSentences } from '../needed-parts.ts'
 import { type OperationView, operationsOf } from '../operation-view.ts'
 import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
 import { serviceCause, serviceHeadline } from '../service-steps.ts'
@@ -29,7 +30,7 @@ import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { consumerSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
 import { periodOfAnomaly, tracedMoment } from './finding-period.ts'
-import { type NextStep, nextStep } from './next-step.ts'
+import { type NextStep, nextStep, shrinkStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
 import { type CodeAdvice, ownCodeCause } from './own-code-cause.ts'
 import { suspectFaults } from './suspect-faults.ts'
@@ -180,7 +181,7 @@ function transactionDiagnosis(
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')
   const headline = isolationHeadline(record, lead.anomaly, witness)
   const next = nextStep(record, lead.anomaly, period, rows)
-  const text = [...why, ...givenSettingsSentences(record, why)].join(' ')
+  const text = [neededSentences(record) ?? [], why, givenSettingsSentences(record, why)].flat().join(' ')
   return { headline, names: [lead.anomaly.name], what, why: text, ...next, lead, faults }
 }
 
@@ -192,11 +193,15 @@ function assertionDiagnosis(record: RunRecord, lead: DistinctAnomaly): Diagnosis
     ? `To expect this failure, write invalid:${anomaly.name}.`
     : 'See the times of the plan’s steps under Faults in the report.'
   const what = asSentence(clipped(anomaly.sentence, LONGEST_SENTENCE))
+  const why = neededSentences(record)
+  const timeNs = anomaly.assertion?.timeNs ?? 0
+  const shrink = isUnnamed ? undefined : shrinkStep(record, { fromNs: timeNs, toNs: timeNs })
   return {
     headline: headlineOf(anomaly),
     names: [anomaly.name],
     what,
-    ...(!record.expectationMet && { next }),
+    ...(why && { why }),
+    ...(!record.expectationMet && (shrink ?? { next })),
     lead,
     faults: [],
   }

@@ -39,7 +39,7 @@ export function periodOfAnomaly(
 /** Returns the period of a finding that leaves the verdict unknown, such as an exit or a system that did not recover. */
 export function periodOfDoubt(
   { exits, crashes, service, durationNs }: RunRecord,
-  { code, name }: Doubt,
+  { code, name }: Pick<Doubt, 'name'> & { readonly code: string },
 ): FindingPeriod {
   const exit = code === 'unexpected-exit' ? exits?.find(({ excuse }) => excuse === undefined) : undefined
   const { timeNs, node = '' } = exit ?? crashes?.found.find((crash) => crash.name === name)?.first ?? {}

@@ -5,8 +5,7 @@ import type { PromiseRow } from '../../harness/core/results/declared.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
-import { isWorthShrinking } from '../plan-steps.ts'
-import { shrinkCommand } from '../run-sentences.ts'
+import { isWorthShrinking, shrinkCommand } from '../plan-steps.ts'
 import type { FindingPeriod } from './suspect-faults.ts'
 import { isBeforeFaults } from './why.ts'
 
@@ -40,11 +39,17 @@ export function nextStep(
   if (advice !== undefined || record.expectationMet) return { next: advice }
   if (anomaly.name === LONG_OUTAGE)
     return { next: 'Check the timeouts after which servers and clients fail over, or raise the limit.' }
-  if (isWorthShrinking(record) && !isBeforeFaults(record, period))
-    return { next: 'Run ordeal shrink on this run to find the faults that matter.', nextCommand: shrinkCommand }
+  const shrink = shrinkStep(record, period)
+  if (shrink !== undefined) return shrink
   // A checker's own cause brings its advice.
   if (anomaly.cause !== undefined) return {}
   if (isOwnCode(record.scenario))
     return { next: 'Check which acknowledgements, retries and consistency your client asks for.' }
   return record.startedAt === 'unknown' ? {} : { next: 'See what came before on the timeline of the report.' }
+}
+
+/** Returns the advice to shrink the run, unless there is nothing to remove, or the finding came before the first fault. */
+export function shrinkStep(record: RunRecord, period: FindingPeriod): NextStep | undefined {
+  if (!isWorthShrinking(record) || isBeforeFaults(record, period)) return undefined
+  return { next: 'Run ordeal shrink on this run to find the faults that matter.', nextCommand: shrinkCommand }
 }

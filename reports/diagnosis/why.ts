@@ -3,6 +3,7 @@ import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import { spelledOut } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
+import { neededSentences } from '../needed-parts.ts'
 import { givenSettingsSentences, NO_CAUSE, type SuspectsText, suspectsText } from './circumstances.ts'
 import { downSentences } from './dropped-data.ts'
 import { crashSentences, monitorSentences } from './evidence-sentences.ts'
@@ -23,6 +24,8 @@ export function whyOfAnomaly(
   { period, suspects, evidence, promises }: Grounds,
 ): string {
   const { scenario, inside } = record
+  const needed = neededSentences(record)
+  if (needed !== undefined) return [needed, lead.cause ?? [], evidence, promises].flat().join(' ')
   // The sentence that names a deliberately planted bug is not evidence, so it does not count as an explanation.
   const isAllowed = promises.length > defectSentences(scenario).length
   const isExplained = evidence.length > 0 || isAllowed || lead.cause !== undefined
@@ -48,6 +51,8 @@ export function whyOfAnomaly(
 
 /** Returns what came before a finding that leaves the verdict unknown. The text is empty if the run had no fault and no setting. */
 export function whyOfDoubt(record: RunRecord, finding: Doubt): string {
+  const needed = neededSentences(record)
+  if (needed !== undefined) return needed
   const period = periodOfDoubt(record, finding)
   const suspects = suspectsText(record, period)
   const sentences = [...suspects.sentences, ...suspects.rest]

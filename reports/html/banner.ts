@@ -55,7 +55,7 @@ import { cause, causePicture } from './cause.ts'
 import { confirmationList } from './confirmation.ts'
 import { crashBlocks } from './crashes.ts'
 import { timingSentences } from './damage.ts'
-import { anomalyQuote, findingBlocks } from './doubts.ts'
+import { anomalyQuote, experimentBlocks, findingBlocks } from './doubts.ts'
 import { backlogFigure } from './effects.ts'
 import type { BandColour } from './lanes.ts'
 import { type Content, html, lines, type Markup, NEWLINE, ownLines } from './markup.ts'
@@ -119,7 +119,7 @@ export function banner(
       : cause(record, diagnosis, timings, nextCommand && typed(nextCommand)),
     anomalyQuote(record),
     diagnosis === undefined && [
-      [findingBlocks(record), crashBlocks(record)],
+      [findingBlocks(record), crashBlocks(record), experimentBlocks(record, folder ?? 'FOLDER', typed)],
       skipped(record),
       !hasOnlyFaults(record) && reasons(record),
       warnings(record),

@@ -3,7 +3,9 @@
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { LogQuote } from '../../harness/core/results/log-quote.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { experimentRows } from '../diagnosis/experiment.ts'
 import { findingGroups, leadFinding } from '../doubt-sentences.ts'
+import { capitalized } from '../format.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
 import { captionOf, introductionOf, quoteOfAnomaly } from '../quote-sentences.ts'
 import { LOG_LINES, logExcerpt } from '../server-log.ts'
@@ -23,6 +25,15 @@ export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results' | 'q
     why !== '' && html`<p class="lead"><b>Why:</b> ${clipped(why, LONGEST_ROW)}</p>`,
     html`<p class="lead"><b>Next:</b> ${remedy}</p>`,
   ])
+}
+
+/** `typed` makes a command ready to paste. */
+export function experimentBlocks(record: RunRecord, folder: string, typed: (command: string) => string): Content {
+  return experimentRows(record, folder).map(({ label, text, isCommand }) =>
+    isCommand
+      ? html`<p class="lead"><code class="command" data-folder="./">${typed(text)}</code></p>`
+      : html`<p class="lead"><b>${capitalized(label)}:</b> ${clipped(text, LONGEST_ROW)}</p>`,
+  )
 }
 
 export function anomalyQuote(record: Pick<RunRecord, 'quotes'>): Content {

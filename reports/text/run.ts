@@ -13,12 +13,13 @@ import { totalsOf } from '../../harness/core/results/totals.ts'
 import { clientRows } from '../client-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { blindSpotRows, pointsSummary, worstPointRow } from '../crash-points.ts'
-import { crashRows, expectedRows, withCrashes } from '../crash-sentences.ts'
+import { expectedRows, withCrashes } from '../crash-sentences.ts'
 import { namedDamages, timingText } from '../damage.ts'
 import { chosenSettings } from '../declared.ts'
 import { type Diagnosis, diagnosisOf, diagnosisRows } from '../diagnosis/diagnosis.ts'
+import { troubleRows } from '../diagnosis/experiment.ts'
 import { diskRows } from '../disk-sentences.ts'
-import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
+import { leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { errorExample, errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
@@ -167,8 +168,7 @@ function verboseLines(
   return [
     ...(diagnosis === undefined ? [] : shortLines(diagnosisRows(diagnosis, folder), HEIGHT, paint)),
     ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
-    ...shortLines(findingRows(record, LOG_LINES.full, leadFinding(record)), 0, paint),
-    ...shortLines(crashRows(record), 0, paint),
+    ...shortLines(troubleRows(record, LOG_LINES.full, folder), 0, paint),
     ...reasonLines(record, paint),
     ...confirmationRows(record).flatMap(([label, text]) => rows(label, text, paint)),
     ...(diagnosis === undefined ? figureLines(record, paint) : []),

@@ -10,10 +10,11 @@ import { consequencesOfLoss } from '../../harness/core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { isCovered } from '../../harness/core/results/suite-result.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
-import { crashRows, expectedRows } from '../crash-sentences.ts'
+import { expectedRows } from '../crash-sentences.ts'
 import { type Diagnosis, diagnosisRows } from '../diagnosis/diagnosis.ts'
+import { troubleRows } from '../diagnosis/experiment.ts'
 import { diskRows } from '../disk-sentences.ts'
-import { findingRows, leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
+import { leadFinding, notCheckedRows, otherReasons } from '../doubt-sentences.ts'
 import { effectRows } from '../effect-figures.ts'
 import { errorRow } from '../error-rows.ts'
 import { eventBridgeRows } from '../eventbridge.ts'
@@ -63,8 +64,7 @@ export function shortRows(
     ...(diagnosis === undefined
       ? []
       : [...diagnosisRows(diagnosis, folder), ...brokenRows(record, history, diagnosis)]),
-    ...findingRows(record, LOG_LINES.short, finding),
-    ...crashRows(record),
+    ...troubleRows(record, LOG_LINES.short, folder),
     { label: isUnexplained ? 'why' : 'note', text: reasons },
     ...effectRows(record),
     ...eventBridgeRows(record),

@@ -6,7 +6,7 @@ import { leadAnomaly, leadingResults } from './lead-anomaly.ts'
 import type { RunRecord } from './record.ts'
 
 /** A finding leaves out the keys, nodes and times, which differ from run to run. */
-export type Finding = {
+export type RunFinding = {
   /** A `failure` is a finding that makes a run unknown, such as an exit. A `crash` is a report in a log, which even a valid run may have. */
   readonly kind: 'anomaly' | 'failure' | 'crash'
   /** The name of the anomaly, the code of the failure, or the name of the crash. `known` accepts the finding by this name. */
@@ -21,7 +21,7 @@ export type Finding = {
 type Judged = Pick<RunRecord, 'results' | 'crashes'>
 
 /** Returns the findings of a run. The first is the one that its report explains: an anomaly, else an exit, another failure, or a crash. */
-export function findingsOf({ results, crashes }: Judged): readonly Finding[] {
+export function findingsOfRun({ results, crashes }: Judged): readonly RunFinding[] {
   const lead = leadAnomaly(leadingResults(results).flatMap(({ anomalies }) => anomalies))
   const anomalies = results
     .flatMap(({ checker, anomalies }) => anomalies.map((anomaly) => ({ checker, anomaly })))
@@ -32,7 +32,7 @@ export function findingsOf({ results, crashes }: Judged): readonly Finding[] {
       doubtsOf({ results: [result] })
         .filter(isFinding)
         .map(
-          ({ code, name }): Finding => ({
+          ({ code, name }): RunFinding => ({
             kind: name === undefined ? 'failure' : 'crash',
             name: name ?? code,
             checker: result.checker,
@@ -42,21 +42,21 @@ export function findingsOf({ results, crashes }: Judged): readonly Finding[] {
     .sort((a, b) => Number(b.name === 'unexpected-exit') - Number(a.name === 'unexpected-exit'))
   const logged = (crashes?.found ?? [])
     .toSorted((a, b) => Number(a.isOfObservation ?? 0) - Number(b.isOfObservation ?? 0))
-    .map(({ name }): Finding => ({ kind: 'crash', name, checker: CRASH }))
+    .map(({ name }): RunFinding => ({ kind: 'crash', name, checker: CRASH }))
   return [...anomalies, ...failures, ...logged]
 }
 
-export function showsFinding(run: Judged, wanted: Finding): boolean {
-  const isSame = (found: Finding): boolean =>
+export function showsFinding(run: Judged, wanted: RunFinding): boolean {
+  const isSame = (found: RunFinding): boolean =>
     found.kind === wanted.kind &&
     namesOf(found).includes(wanted.name) &&
     (wanted.kind !== 'anomaly' || (found.checker === wanted.checker && found.words === wanted.words))
-  return findingsOf(run).some(isSame)
+  return findingsOfRun(run).some(isSame)
 }
 
 /** Returns the first finding that a user means by this name. The name `crash` means any crash. */
-export function findingNamed(run: Judged, name: string): Finding | undefined {
-  const findings = findingsOf(run)
+export function findingNamed(run: Judged, name: string): RunFinding | undefined {
+  const findings = findingsOfRun(run)
   const named = findings.find((each) => namesOf(each).includes(name))
   return named ? { ...named, name } : findings.find(({ kind }) => kind === 'crash' && name === CRASH)
 }
@@ -66,7 +66,7 @@ export function assertionWords({ message }: FailedAssertion): string {
   return message.replaceAll(/-?\d+(\.\d+)?/g, '#')
 }
 
-function ofAnomaly(checker: string, { name, formerName, assertion }: Anomaly): Finding {
+function ofAnomaly(checker: string, { name, formerName, assertion }: Anomaly): RunFinding {
   return {
     kind: 'anomaly',
     name,

@@ -5,7 +5,7 @@ import { runCase } from '../../campaign/run-case.ts'
 import { passes } from '../../campaign/shrink/passes.ts'
 import { type ShrinkStep, type Shrunk, shrinkCase } from '../../campaign/shrink/shrink-case.ts'
 import type { Case } from '../../core/case.ts'
-import { type Finding, showsFinding } from '../../core/results/finding.ts'
+import { type RunFinding, showsFinding } from '../../core/results/finding.ts'
 import { unlessThrown } from '../../core/unless-thrown.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import type { FinishedRun } from '../finished-run.ts'
@@ -23,7 +23,7 @@ const YIELD_MS = 50
  */
 export async function searchSmallest(
   planned: Case,
-  finding: Finding,
+  finding: RunFinding,
   untilMs: number,
   signal: AbortSignal,
   onTry: (tried: ShrinkStep) => void,
@@ -47,7 +47,7 @@ export async function searchSmallest(
   signal.throwIfAborted()
   return found
 
-  function shows(candidate: Case, wanted: Finding): boolean {
+  function shows(candidate: Case, wanted: RunFinding): boolean {
     return unlessThrown(() => showsFinding(runCase(candidate, parts).result, wanted), false)
   }
 }

@@ -3,8 +3,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { watchOf } from '../../../checkers/compose.ts'
 import { faultFamily, isUsersFamily, MISHAPS } from '../../../nemesis/index.ts'
-import { momentsOf } from '../../../reports/finding-moments.ts'
-import { CRASH } from '../../core/crash.ts'
+import type { FindingPeriod } from '../../../reports/diagnosis/suspect-faults.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import { unknownName } from '../../core/nearest.ts'
@@ -12,10 +11,9 @@ import { nodesOfScenario } from '../../core/node-names.ts'
 import type { FaultPlan } from '../../core/plan/step.ts'
 import { fileAndLine } from '../../core/plan/text.ts'
 import { planText } from '../../core/plan/write.ts'
-import { rivalClaims } from '../../core/raft/terms.ts'
 import { scenarioName } from '../../core/replay-command.ts'
 import { anomaliesOf } from '../../core/results/case-result.ts'
-import { type Finding, findingNamed, findingsOf } from '../../core/results/finding.ts'
+import { findingNamed, findingsOfRun, type RunFinding } from '../../core/results/finding.ts'
 import { leadingResults } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { type Scenario, withoutRandomFaults } from '../../core/scenario.ts'
@@ -31,7 +29,7 @@ import { isPlanEdited, prepareStoredRun } from '../../scenario/prepare-stored-ru
 import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type RoleContext, stepsOf } from './roles.ts'
 import { givenSettings, withOnlySettings } from './settings.ts'
-import { suspectOrder, type Witnesses } from './suspects.ts'
+import { periodOf, suspectOrder } from './suspects.ts'
 import { compareSize, nodesOf, type SuspectStep, stepsIn, type Timeline, timelineOf } from './timeline.ts'
 import { withTrigger } from './triggers.ts'
 
@@ -40,9 +38,9 @@ const NAME = 'shrunk'
 export type FailedRun = {
   readonly directory: string
   readonly isSimulated: boolean
-  readonly finding: Finding
+  readonly finding: RunFinding
   readonly timeline: Timeline
-  readonly witnesses: Witnesses
+  readonly period: FindingPeriod
   readonly planOf: (timeline: Timeline) => FaultPlan
   /** Returns the failed run's configuration, with the given faults and settings in place of its own. */
   readonly runOf: (timeline: Timeline) => PreparedRun
@@ -67,8 +65,8 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   const isSimulated = stored.system.runtime === 'sim'
   const written = planOfRun(run, history, stored, isSimulated)
   if (options.trustPlugins !== true) requireTrustedCommands(folder, written, stored.families.filter(isUsersFamily))
-  const witnesses = witnessesOf(finding, record, history)
-  const steps = suspectSteps(written, record, witnesses, isSimulated)
+  const period = periodOf(record, history, finding)
+  const steps = suspectSteps(written, record, period, isSimulated)
   const flat = timelineOf(steps, written.timeNs ?? record.scenario.timeMs * 1e6, record.leaders ?? [])
   const ofAssertion = finding.words !== undefined && { faults: [], lines: faultLines(folder, record) }
   const cluster = shapeOf(stored)
@@ -85,7 +83,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     isSimulated,
     finding,
     timeline: { ...flat, settings: givenSettings(stored), ...ofAssertion },
-    witnesses,
+    period,
     planOf,
     runOf(timeline) {
       const { lines, settings } = timeline
@@ -96,27 +94,14 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
   }
 }
 
-/** Returns the moments that choose the first tries. They need not prove anything, since the tries do that. */
-function witnessesOf(finding: Finding, record: RunRecord, history: History): Witnesses {
-  const moments = momentsOf(record, finding, history)
-  // A system that does not work at the end has often begun to fail at an exit or a crash.
-  if (finding.kind === 'failure' && moments.length === 0) {
-    const crashed = findingNamed(record, CRASH)
-    return record.exits?.[0] ? [[record.exits[0]]] : crashed ? momentsOf(record, crashed) : []
-  }
-  // A second leader of a term has no operations as its witness, but marks the time at which the damage began.
-  const [, rival] = (finding.kind === 'anomaly' && rivalClaims(record.terms)) || []
-  return rival === undefined ? moments : [[{ timeNs: rival.fromNs, node: rival.node }], ...moments]
-}
-
 /** The written plan has one step for each fault of the record, in the same order. */
 function suspectSteps(
   written: FaultPlan,
   record: RunRecord,
-  witnesses: Witnesses,
+  period: FindingPeriod,
   isSimulated: boolean,
 ): SuspectStep[] {
-  const order = suspectOrder(record, witnesses).toReversed()
+  const order = suspectOrder(record, period).toReversed()
   return stepsIn(written.body).map((step, i) => {
     const fault = record.faults[i]?.fault ?? -1
     return { ...(isSimulated ? step : withTrigger(step, fault, record.steps)), suspicion: order.indexOf(fault) }
@@ -187,8 +172,8 @@ export function chosenFinding(
   folder: string,
   run: Pick<RunRecord, 'results' | 'verdict' | 'crashes'>,
   name?: string,
-): Finding {
-  const found = findingsOf(run)
+): RunFinding {
+  const found = findingsOfRun(run)
   if (found[0] === undefined)
     throw new UsageError('NOTHING_TO_SHRINK', `${folder} has no finding: its verdict is ${run.verdict}`, {
       hint: 'A finding is an anomaly, a failed assertion, an exit, a crash in a log, or a system that did not work at the end.',
@@ -200,7 +185,7 @@ export function chosenFinding(
 }
 
 /** Returns true if a rerun may stop at its first violation, because that is likely to be the anomaly being shrunk. */
-function stopsAt({ kind, name }: Finding, record: RunRecord, { system, workload }: PreparedRun): boolean {
+function stopsAt({ kind, name }: RunFinding, record: RunRecord, { system, workload }: PreparedRun): boolean {
   if (kind !== 'anomaly') return false
   const { scenario } = record
   if (scenario.stopOnViolation === true) return true

@@ -6,17 +6,17 @@ import type { PartCount } from '../../core/results/shrunk-plan.ts'
 import { mostSuspectFirst } from './suspects.ts'
 import { namesIn, type TimedFault, type Timeline } from './timeline.ts'
 
-export type Part = Pick<PartCount, 'kind' | 'text'> & {
+export type RemovablePart = Pick<PartCount, 'kind' | 'text'> & {
   /** The timeline without this part. Everything else keeps its time. */
   readonly without: Timeline
   readonly isPrimeSuspect?: boolean
 }
 
-export function partsOf(timeline: Timeline): readonly Part[] {
+export function partsOf(timeline: Timeline): readonly RemovablePart[] {
   const { faults, lines = [], settings, isByRole } = timeline
   const [prime] = mostSuspectFirst(faults)
   const others = <Item>(items: readonly Item[], item: Item) => items.filter((each) => each !== item)
-  const part = (kind: Part['kind'], text: string, rest: Partial<Timeline>): Part => ({
+  const part = (kind: RemovablePart['kind'], text: string, rest: Partial<Timeline>): RemovablePart => ({
     kind,
     text,
     without: { ...timeline, ...rest },

@@ -9,12 +9,13 @@
  *    from the previous timeline, and from then on it repeats each try until the test in rate-test.ts decides.
  * 5. With the time that is left, it shortens the faults, and repeats steps 3 and 4.
  */
+import type { FindingPeriod } from '../../../reports/diagnosis/suspect-faults.ts'
 import type { HitCount, PartCount } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'
-import { type Part, partsOf } from './parts.ts'
+import { partsOf, type RemovablePart } from './parts.ts'
 import { narrowFaults, removeParts } from './passes.ts'
 import { compareEvidence, decide, NO_TRIES, type RateDecision, RELIABLE, rateOf, withTry } from './rate-test.ts'
-import { guesses, untilFinding, type Witnesses } from './suspects.ts'
+import { guesses, untilFinding } from './suspects.ts'
 import { compareSize, type Timeline } from './timeline.ts'
 
 /**
@@ -36,18 +37,18 @@ export type SearchParts = {
   readonly onResult?: (found: Found) => void
 }
 
-export type Tested = {
+export type TriedTimeline = {
   readonly timeline: Timeline
   /** How many times this fault schedule was run in all, and how many of those runs showed the finding. */
   readonly tally: HitCount
 }
 
-export type Found = Tested & {
+export type Found = TriedTimeline & {
   /** The confirmation runs, which were made after the search had chosen this fault schedule. */
   readonly fresh: HitCount
   readonly parts: readonly PartCount[]
   /** The smallest fault schedule that ever showed the finding, if that is a smaller one. */
-  readonly smallest?: Tested
+  readonly smallest?: TriedTimeline
 }
 
 export type SearchResult = {
@@ -59,7 +60,7 @@ export type SearchResult = {
 
 type Tried = { readonly timeline: Timeline; tally: HitCount; fresh: HitCount; isRefuted: boolean; isIncomplete?: true }
 
-type CountedPart = Omit<Part, 'without'> & { readonly tried: Tried }
+type CountedPart = Omit<RemovablePart, 'without'> & { readonly tried: Tried }
 
 /** The result is run afresh this many times, and as often without each of its parts. */
 const FRESH_TRIES = 5
@@ -68,8 +69,8 @@ const ORIGINAL_HITS = 4
 /** If this many runs all miss the finding, it reproduces less than 10 % of the time, with 95 % confidence. */
 const ORIGINAL_MISSES = 30
 
-export function search(original: Timeline, witnesses: Witnesses, parts: SearchParts): Promise<SearchResult> {
-  return new Search(original, witnesses, parts).run()
+export function search(original: Timeline, period: FindingPeriod, parts: SearchParts): Promise<SearchResult> {
+  return new Search(original, period, parts).run()
 }
 
 class Search {
@@ -93,11 +94,11 @@ class Search {
   #isCutShort = false
   #hasEnded = false
 
-  constructor(original: Timeline, witnesses: Witnesses, parts: SearchParts) {
+  constructor(original: Timeline, period: FindingPeriod, parts: SearchParts) {
     this.#parts = parts
     this.#original = original
     this.#hasRoles = original.faults.some(({ led }) => led !== undefined)
-    this.#portable = original.lines ? original : { ...untilFinding(original, witnesses), isByRole: this.#hasRoles }
+    this.#portable = original.lines ? original : { ...untilFinding(original, period), isByRole: this.#hasRoles }
   }
 
   async run(): Promise<SearchResult> {

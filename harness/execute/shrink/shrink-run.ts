@@ -39,7 +39,7 @@ export async function shrinkRun(
   const tries = new ShrinkTries(failed, scratch, options.budgetMs, observer)
   const folder = new ShrunkFolder(failed, options.out, observer)
   try {
-    const { isCutShort } = await search(failed.timeline, failed.witnesses, {
+    const { isCutShort } = await search(failed.timeline, failed.period, {
       isExact: failed.isSimulated,
       keyOf: (timeline) => tries.keyOf(timeline),
       shows: (timeline) => tries.shows(timeline),

@@ -1,12 +1,15 @@
 /** Guesses which faults a finding needs, in the order in which reports suspect them. */
-import { faultsUntil, suspectFaults } from '../../../reports/diagnosis/suspect-faults.ts'
-import type { FindingMoment } from '../../../reports/finding-moments.ts'
+
+import { periodOfAnomaly, periodOfDoubt } from '../../../reports/diagnosis/finding-period.ts'
+import { type FindingPeriod, faultsUntil, suspectFaults } from '../../../reports/diagnosis/suspect-faults.ts'
+import { operationsOf } from '../../../reports/operation-view.ts'
+import type { History } from '../../core/history/history.ts'
+import type { RunFinding } from '../../core/results/finding.ts'
+import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
+import { namesOf } from '../../core/verdict.ts'
 import { GAP_NS, tightened } from './edits.ts'
 import { endOf, inOrder, type TimedFault, type Timeline } from './timeline.ts'
-
-/** Each witness lists the moments of one occurrence of the finding. */
-export type Witnesses = readonly (readonly FindingMoment[])[]
 
 /** A fault that begins this long after an operation can still lose its effect, as a kill loses a write. */
 const AFTERMATH_NS = 2e9
@@ -14,29 +17,34 @@ const AFTERMATH_NS = 2e9
 const PROVOKING_NS = 0.5e9
 const REPEATS_MAX = 5
 const SINGLES_MAX = 3
+const OPERATIONS_MAX = 40
 
-/** Returns the numbers of the faults that began before the finding: its suspects, and then the others, the latest first. */
-export function suspectOrder(record: RunRecord, [moments = []]: Witnesses): readonly number[] {
-  const times = moments.length === 0 ? [record.durationNs] : moments.map(({ timeNs }) => timeNs)
-  const nodes = moments.flatMap(({ node }) => node ?? [])
-  const period = { fromNs: Math.min(...times), toNs: Math.max(...times), nodes }
-  const views = [...suspectFaults(record, period), ...faultsUntil(record, period.toNs).toReversed()]
-  return [...new Set(views.map(({ summary }) => summary.fault))]
+/** Returns the time that chooses the first tries. It need not prove anything, since the tries do that. */
+export function periodOf(record: RunRecord, history: History, { kind, name }: RunFinding): FindingPeriod {
+  const anomalies = record.results.flatMap(({ anomalies }) => anomalies)
+  const anomaly = leadAnomaly(anomalies.filter((each) => kind === 'anomaly' && namesOf(each).includes(name)))
+  if (anomaly) return periodOfAnomaly(record, anomaly, operationsOf(history, anomaly.ops, OPERATIONS_MAX).operations)
+  // A system that does not work at the end has often begun to fail at an exit, even at one that a fault excuses.
+  const [exit] = kind === 'failure' && name !== 'unexpected-exit' ? (record.exits ?? []) : []
+  return exit
+    ? { fromNs: exit.timeNs, toNs: exit.timeNs, nodes: [exit.node] }
+    : periodOfDoubt(record, { code: name, name })
 }
 
-/** Moments after the main phase are ignored, because they only reveal earlier damage. */
-function inMainPhase({ timeNs }: Timeline, witnesses: Witnesses): Witnesses {
-  return witnesses.map((moments) => moments.filter((each) => each.timeNs <= timeNs)).filter(({ length }) => length > 0)
+/** Returns the numbers of the faults that began before the finding: its suspects, and then the others, the latest first. */
+export function suspectOrder(record: RunRecord, period: FindingPeriod): readonly number[] {
+  const views = [...suspectFaults(record, period), ...faultsUntil(record, period.toNs).toReversed()]
+  return [...new Set(views.map(({ summary }) => summary.fault))]
 }
 
 export function mostSuspectFirst(faults: readonly TimedFault[]): readonly TimedFault[] {
   return faults.toSorted((a, b) => b.suspicion - a.suspicion)
 }
 
-/** Ends the run soon after the first occurrence of the finding, or after the faults that had begun by then. */
-export function untilFinding(timeline: Timeline, witnesses: Witnesses): Timeline {
-  const ends = inMainPhase(timeline, witnesses).map((moments) => Math.max(...moments.map(({ timeNs }) => timeNs)))
-  const untilNs = Math.min(...ends) + AFTERMATH_NS
+/** Ends the run soon after the finding, or after the faults that had begun by then. */
+export function untilFinding(timeline: Timeline, { fromNs, toNs }: FindingPeriod): Timeline {
+  // What comes after the main phase only reveals earlier damage.
+  const untilNs = (toNs <= timeline.timeNs || fromNs === 0 ? toNs : fromNs) + AFTERMATH_NS
   const faults = timeline.faults.filter(({ atNs }) => atNs <= untilNs)
   const lastNs = Math.max(untilNs, ...faults.map(endOf))
   return { ...timeline, faults, timeNs: Math.min(timeline.timeNs, Math.ceil(lastNs / 1e9 + 1) * 1e9) }

@@ -15,7 +15,7 @@ const ORIGINAL = timeline([
   { ...fault(33, 'kill', 'n1', 4), suspicion: 1 },
   fault(56, 'clock', 'n2', 3),
 ])
-const AT_31_S = [[{ timeNs: 31e9, node: 'n1' }]]
+const AT_31_S = { fromNs: 31e9, toNs: 31e9 }
 
 const keyOf = (plan) => JSON.stringify([stepsOf(plan, CLUSTER), plan.timeNs, plan.settings])
 const named = (family) => (plan) => plan.faults.find(({ action }) => action.family === family)
@@ -32,13 +32,13 @@ function cutsLeaderOff(plan, seconds) {
 /** Searches on a fake cluster that shows the anomaly at the rate `rateOf(plan)`. A try costs its plan's time and 20 s. */
 async function shrunk(
   rateOf,
-  { seed = 0, budget = Infinity, isExact = false, original = ORIGINAL, witnesses = AT_31_S } = {},
+  { seed = 0, budget = Infinity, isExact = false, original = ORIGINAL, period = AT_31_S } = {},
 ) {
   const random = Random.stream(seed, 'tries')
   const costOf = ({ timeNs }) => 20 + timeNs / 1e9
   const [tried, reported] = [[], []]
   let seconds = 0
-  const result = await search(original, witnesses, {
+  const result = await search(original, period, {
     isExact,
     keyOf,
     hasTimeFor: (plans) => plans.reduce((sum, plan) => sum + costOf(plan), seconds) <= budget,
@@ -88,7 +88,7 @@ describe('the search for a smaller plan', () => {
 
   it('falls back to delta debugging if the witness points at the wrong faults', async () => {
     const { found } = await shrunk((plan) => Number(clockIn(plan) !== undefined && killIn(plan) !== undefined), {
-      witnesses: [[{ timeNs: 4e9 }]],
+      period: { fromNs: 4e9, toNs: 4e9 },
     })
     expect(families(found)).toEqual(['kill', 'clock'])
   })
@@ -122,7 +122,7 @@ describe('the search for a smaller plan', () => {
   })
 
   it('repeats its tries more often for an anomaly that is rare', async () => {
-    const results = await forSeeds((plan) => 0.3 * Number(killIn(plan) !== undefined))
+    const results = await forSeeds((plan) => 0.3 * Number(killIn(plan) !== undefined), { budget: 7200 })
     expect(share(results, ({ found }) => killIn(found.timeline) !== undefined)).toBe(1)
     expect(share(results, ({ found }) => found.timeline.faults.length <= 2)).toBeGreaterThanOrEqual(0.8)
   })
@@ -161,7 +161,7 @@ describe('the search for a smaller plan', () => {
     )
     const hasAll = (plan) =>
       Boolean(killIn(plan) && clockIn(plan)) && ['a=1', 'd=1'].every((each) => plan.settings.includes(each))
-    const options = { original, witnesses: [[{ timeNs: 37e9 }]], budget: 1200 }
+    const options = { original, period: { fromNs: 37e9, toNs: 37e9 }, budget: 1200 }
 
     it('removes the six within 20 minutes, and counts the tries without each of the rest', async () => {
       const { found } = await shrunk((plan) => Number(hasAll(plan)), options)
