@@ -9,6 +9,7 @@ import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import { diagnosisOf } from './diagnosis/diagnosis.ts'
+import { experimentRows } from './diagnosis/experiment.ts'
 import type { Compared, FormAttempts } from './form-attempts.ts'
 import type { LeftOutForm } from './guarantee-cases.ts'
 import { guaranteesJunit, tryJunit } from './guarantees-junit.ts'
@@ -46,7 +47,10 @@ export type FailedReport = { readonly file: string; readonly message: string }
 export const REPORT_FILES: Readonly<Record<string, Renderer>> = {
   'record.json': jsonReport,
   'junit.xml': (record, history, _logs, folder, hasPlanFile) => {
-    const command = diagnosisOf(record, history)?.nextCommand?.(folder ?? 'FOLDER')
+    const named = folder ?? 'FOLDER'
+    const command =
+      diagnosisOf(record, history)?.nextCommand?.(named) ??
+      experimentRows(record, named).find(({ isCommand }) => isCommand)?.text
     return junitReport(record, hasPlanFile ? { folder, command } : undefined)
   },
   'report.html': htmlReport,

@@ -47,7 +47,7 @@ import { type Observer, sharingOf } from './observer.ts'
 import { prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
 import { Room } from './room.ts'
-import { sparingDisk, supervised } from './supervised.ts'
+import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
 import { explainByLogs, type Simulation, simulate } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
 import { ownVersions } from './version.ts'
@@ -142,7 +142,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       const tested =
         run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
       cluster = tested.cluster
-      driven = await runOnServers(tested.run, sparingDisk(cluster, run, room), clients)
+      const driving = given.skipsSlowEvidence ? withoutSlowEvidence(cluster) : cluster
+      driven = await runOnServers(tested.run, sparingDisk(driving, run, room), clients)
     }
   } finally {
     unsaved = await tearDown(run, cluster)

@@ -44,3 +44,8 @@ export function sparingDisk(cluster: AsyncCluster, { store }: BegunRun, room: Ro
     },
   }
 }
+
+/** Leaves out the evidence that takes seconds to collect, above all if a node is down. */
+export function withoutSlowEvidence({ packages: _, stateHashes: __, ...cluster }: AsyncCluster): AsyncCluster {
+  return cluster
+}

@@ -31,6 +31,8 @@ export type PreparedRun = ResolvedScenario &
     readonly schedule?: Schedule
     /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
     readonly retriesMissed?: boolean
+    /** If true, a real run saves the seconds that it takes to compare the servers' final states and to list their packages. */
+    readonly skipsSlowEvidence?: boolean
     /** Sentences on the faults that `all` or the defaults would have had on another engine, or in a longer run. */
     readonly leftOut?: readonly string[]
     /** For `all` and the defaults, prepares the same run again without the fault types that turned out not to work here. */

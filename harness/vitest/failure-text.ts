@@ -2,8 +2,10 @@
 
 import { crashLines } from '../../reports/crash-sentences.ts'
 import { diagnosisOf, diagnosisRows } from '../../reports/diagnosis/diagnosis.ts'
+import { experimentRows } from '../../reports/diagnosis/experiment.ts'
 import { findingLines, leadFinding, otherReasons, remediesFor } from '../../reports/doubt-sentences.ts'
 import { capitalized } from '../../reports/format.ts'
+import type { Row } from '../../reports/labelled-rows.ts'
 import { againCommand, expectationText, foundInstead, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { LOG_LINES } from '../../reports/server-log.ts'
 import { conditionRows } from '../../reports/service-conditions.ts'
@@ -53,6 +55,10 @@ export function historyText(record: RunRecord, history: History, model: string):
   return [`the history ${is} as a ${model}: ${operations}`, ...whatBroke(record, history)].join('\n')
 }
 
+function lineOf({ label, text, isCommand }: Row): string {
+  return visibleLine(isCommand ? `  npx ${text}` : `${capitalized(label)}: ${text}`)
+}
+
 function headline({ verdict }: RunRecord): string {
   return `${VERDICT_SYMBOL[verdict]} ${verdict.toUpperCase()}`
 }
@@ -67,14 +73,17 @@ function whatBroke(record: RunRecord, history: History, folder?: string): readon
     const reasons = otherReasons(record)
       .slice(0, REASONS_MAX)
       .map((reason) => visibleLine(`- ${reason}`))
-    return [...findings, ...reasons, ...remediesFor(record).map((remedy) => `hint: ${remedy}`)]
+    return [
+      ...findings,
+      ...reasons,
+      ...remediesFor(record).map((remedy) => `hint: ${remedy}`),
+      ...experimentRows(record, folder).map(lineOf),
+    ]
   }
   const { checkers, anomaly } = diagnosis.lead
   return [
     visibleLine(`Broken: ${checkers.join(' and ')}, by ${withArticle(anomaly.name)}`),
-    ...diagnosisRows(diagnosis, folder).map(({ label, text, isCommand }) =>
-      visibleLine(isCommand ? `  npx ${text}` : `${capitalized(label)}: ${text}`),
-    ),
+    ...diagnosisRows(diagnosis, folder).map(lineOf),
     ...conditionRows(record).map(({ text }) => visibleLine(text)),
     ...witnessLines(record, history, anomaly).map(visibleLine),
     ...findings,

@@ -34,6 +34,11 @@ import { compareSize, nodesOf, type SuspectStep, stepsIn, type Timeline, timelin
 import { withTrigger } from './triggers.ts'
 
 const NAME = 'shrunk'
+/** Only an anomaly can be in the servers' final states. */
+const HASTE = {
+  skipsSlowEvidence: true,
+  leftOut: ["any comparison of the servers' final states, which shrinking did not need"],
+}
 
 export type FailedRun = {
   readonly directory: string
@@ -89,7 +94,10 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
       const { lines, settings } = timeline
       const skipped = ofAssertion ? ofAssertion.lines.filter((line) => !lines?.includes(line)) : undefined
       const changed = skipped ? withSkipped(stored, skipped) : withPlan(stored, planOf(timeline), stops)
-      return withOnlySettings(changed, stored, settings)
+      return {
+        ...withOnlySettings(changed, stored, settings),
+        ...(finding.kind !== 'anomaly' && !isSimulated && HASTE),
+      }
     },
   }
 }

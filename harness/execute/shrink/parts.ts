@@ -35,8 +35,8 @@ function faultText({ action, atNs, waits, led }: TimedFault, isByRole: boolean):
   const when =
     waits === undefined ? `at ${durationText(atNs)}` : `at ${triggerText({ ...waits.when, nodes: undefined })}`
   if (action.do === 'cut') return `${isByRole ? actionText(action).split(' ')[0] : actionText(action)} ${when}`
-  const nodes = namesIn(action.nodes)
+  const nodes = namesIn(action.nodes).join(', ')
   // The plan may choose any node by its role, so only the leader can be named.
-  const ofRole = nodes.length > 1 ? `${nodes.length} nodes` : nodes[0] === led?.leader ? 'the leader' : 'a node'
-  return `${action.family} of ${isByRole || nodes.includes(IT) ? ofRole : nodes.join(', ')} ${when}`
+  const target = isByRole ? (nodes === led?.leader ? ' of the leader' : '') : nodes === IT ? '' : ` of ${nodes}`
+  return `${action.family}${target} ${when}`
 }
