@@ -13,10 +13,10 @@ import type { PreparedRun } from '../../scenario/prepare-run.ts'
 export function givenSettings(run: PreparedRun): readonly string[] {
   const { settings, configuration } = run.scenario
   const [defaults, usual] = [defaultsOf(run), usualSettings(run)]
+  const assumed = vendorDefaults(run)
   const isGiven = (name: string): boolean => {
     if (configuration === undefined || name in configuration.set) return true
-    const isAssumed = configuration.safety?.some((row) => row.name === name && row.isDefault) === true
-    return partOf(name) !== undefined && hasFiles(run.scenario) && !isAssumed
+    return partOf(name) !== undefined && hasFiles(run.scenario) && !assumed.includes(`${name}=${settings[name]}`)
   }
   return assignmentsOf(only(settings, (name, value) => isGiven(name) && ![defaults[name], usual[name]].includes(value)))
 }
@@ -25,13 +25,12 @@ export function givenSettings(run: PreparedRun): readonly string[] {
 export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: readonly string[]): PreparedRun {
   const removed = givenSettings(original).filter((each) => !kept.includes(each))
   if (removed.length === 0) return run
-  const { system, workload } = run
+  const { system } = run
   const { configuration: _, ...scenario } = run.scenario
-  const { nodes, version, upgradeTo, attached, isolation, election } = scenario
+  const { upgradeTo, isolation, election } = scenario
   const set = assignmentsOf(asOptions(original)).filter((each) => !removed.includes(each))
-  const place = { nodes, version, isAttached: attached !== undefined, functions: Object.keys(workload.schema) }
   const options = { set, ...(upgradeTo && { upgradeTo }) }
-  const { configuration, ...chosen } = configure(system, options, { ...place, workloadOptions: workload.options })
+  const { configuration, ...chosen } = configure(system, options, placeOf(run))
   const settings = { ...usualSettings(run), ...chosen.defaults, ...chosen.settings }
   const changed = {
     ...scenario,
@@ -41,6 +40,16 @@ export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: 
     ...(election && { election: system.election?.(settings) }),
   }
   return { ...run, scenario: checkScenario(changed, run, run.faultPlans) }
+}
+
+/** Returns the assignments that a run gets for the keys that the user's files omit. */
+function vendorDefaults(run: PreparedRun): readonly string[] {
+  const { settings: given, configuration } = run.scenario
+  if (configuration === undefined) return []
+  const rows =
+    run.system.configuration?.safety?.({ ...placeOf(run), given, files: configuration.files, entries: [] }) ?? []
+  const values = [...(configuration.safety ?? []), ...rows.flatMap(({ isIdle, omitted }) => (isIdle && omitted) || [])]
+  return values.flatMap(({ name, value, isDefault }) => (isDefault ? `${name}=${value}` : []))
 }
 
 function usualSettings(run: PreparedRun): Settings {
@@ -61,6 +70,11 @@ function asOptions(run: PreparedRun): Settings {
   const isChosen = (name: string, value: string) =>
     value !== usual[name] || value !== defaults[name] || configuration?.set[name] !== undefined
   return only(settings, (name, value) => isChosen(name, value) && !implied.includes(name))
+}
+
+function placeOf({ scenario: { nodes, version, attached }, workload }: PreparedRun) {
+  const functions = Object.keys(workload.schema)
+  return { nodes, version, isAttached: attached !== undefined, functions, workloadOptions: workload.options }
 }
 
 function hasFiles({ configuration }: Scenario): boolean {

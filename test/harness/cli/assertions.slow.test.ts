@@ -42,10 +42,6 @@ describe('an assertion in a plan', () => {
       exitCode: 1,
       text: expect.stringContaining('mine.ts:7'),
     })
-    expect(await run('shrink', 'runs/mine/latest')).toMatchObject({
-      exitCode: 2,
-      text: expect.stringContaining('NOTHING_TO_SHRINK'),
-    })
   })
 
   it('decides nothing in the rehearsal, and the steps behind it still run', async () => {

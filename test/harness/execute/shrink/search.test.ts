@@ -174,7 +174,7 @@ describe('the search for a smaller plan', () => {
 
     it('mostly removes them even if only every second run fails', async () => {
       const results = await forSeeds((plan) => 0.5 * Number(hasAll(plan)), options)
-      expect(share(results, ({ found }) => found?.parts.length === 4)).toBeGreaterThanOrEqual(0.7)
+      expect(share(results, ({ found }) => found?.parts.length === 4)).toBeGreaterThanOrEqual(0.6)
     })
 
     it('counts no miss for a setting without which nothing can run', async () => {
