@@ -140,7 +140,7 @@ export async function searchBranch(
     subject: name,
     branch,
     ...bisection,
-    ...(hasOtherVerdicts && { hasOtherVerdicts }),
+    ...(hasOtherVerdicts ? { hasOtherVerdicts } : {}),
     failures: Object.fromEntries(failures),
     obstacles: Object.fromEntries(obstacles),
   }

@@ -1,6 +1,6 @@
 /** Lists the parts of a timeline that can be left out one by one, in the words of a result. */
 import { durationText } from '../../core/plan/quantity.ts'
-import { IT } from '../../core/plan/step.ts'
+import { IT, type Trigger } from '../../core/plan/step.ts'
 import { actionText, triggerText } from '../../core/plan/text.ts'
 import type { PartCount } from '../../core/results/shrunk-plan.ts'
 import { mostSuspectFirst } from './suspects.ts'
@@ -32,11 +32,16 @@ export function partsOf(timeline: Timeline): readonly RemovablePart[] {
 }
 
 function faultText({ action, atNs, waits, led }: TimedFault, isByRole: boolean): string {
-  const when =
-    waits === undefined ? `at ${durationText(atNs)}` : `at ${triggerText({ ...waits.when, nodes: undefined })}`
+  const when = `at ${waits === undefined ? durationText(atNs) : triggerText(onAnyNode(waits.when))}`
   if (action.do === 'cut') return `${isByRole ? actionText(action).split(' ')[0] : actionText(action)} ${when}`
   const nodes = namesIn(action.nodes).join(', ')
   // The plan may choose any node by its role, so only the leader can be named.
   const target = isByRole ? (nodes === led?.leader ? ' of the leader' : '') : nodes === IT ? '' : ` of ${nodes}`
   return `${action.family}${target} ${when}`
+}
+
+function onAnyNode(trigger: Trigger): Trigger {
+  if (!('nodes' in trigger)) return trigger
+  const { nodes: _, ...anywhere } = trigger
+  return anywhere
 }
