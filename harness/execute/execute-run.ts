@@ -141,9 +141,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       await clientCheck?.finish(cluster)
       const tested =
         run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
-      cluster = tested.cluster
-      const driving = given.skipsSlowEvidence ? withoutSlowEvidence(cluster) : cluster
-      driven = await runOnServers(tested.run, sparingDisk(driving, run, room), clients)
+      cluster = given.skipsSlowEvidence ? withoutSlowEvidence(tested.cluster) : tested.cluster
+      driven = await runOnServers(tested.run, sparingDisk(cluster, run, room), clients)
     }
   } finally {
     unsaved = await tearDown(run, cluster)

@@ -49,6 +49,8 @@ type OfRunAndCell = {
   readonly stallTime?: string
   /** `--tolerance`: a step of a plan that is later than this makes the run unknown (default: 2s) */
   readonly tolerance?: string
+  /** `--skip-fault`: line of a plan whose fault is left out */
+  readonly skipFault?: readonly string[]
   /** `--workload`: see `ordeal list workloads` (default: the system's own) */
   readonly workload?: WorkloadName
   /** `--time`: length such as 2m (default: 60s, or as a plan needs) */
