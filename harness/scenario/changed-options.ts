@@ -22,6 +22,7 @@ const REPLACES: { readonly [name in OptionName]?: readonly OptionName[] } = {
   image: ['version', 'sameImage'],
   upgradeTo: ['sameImage'],
   client: ['producer'],
+  nemesis: ['skipFault'],
 }
 
 /** The name and the expectation describe the stored run, and may be false of the changed one. */
