@@ -111,6 +111,8 @@ export function names(placeholder: string): Kind<string, string | readonly strin
   return { ...text(placeholder, 'names'), read: (typed) => String([typed].flat()[0]) }
 }
 
+export const LINES: ReturnType<typeof list> = list('file:line', /^[^/]+:\d+$/, 'a name and a line, such as plan.ts:7')
+
 export const MAPPING: Kind<{ [name: string]: string }, readonly string[]> & FreeText = {
   ...text('name=value', 'mapping'),
   schema: v.record(v.string(), v.string()),

@@ -47,7 +47,7 @@ import { type Observer, sharingOf } from './observer.ts'
 import { prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
 import { Room } from './room.ts'
-import { sparingDisk, supervised } from './supervised.ts'
+import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
 import { explainByLogs, type Simulation, simulate } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
 import { ownVersions } from './version.ts'
@@ -141,7 +141,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       await clientCheck?.finish(cluster)
       const tested =
         run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
-      cluster = tested.cluster
+      cluster = given.skipsSlowEvidence ? withoutSlowEvidence(tested.cluster) : tested.cluster
       driven = await runOnServers(tested.run, sparingDisk(cluster, run, room), clients)
     }
   } finally {

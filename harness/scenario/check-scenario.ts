@@ -48,6 +48,10 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
     throw new UsageError('BAD_OPTION', `ordeal cannot run '${given.workload}', because your own code was the client`, {
       hint: "Run your test again. To repeat its faults with ordeal's clients, give its plan.yaml to --nemesis.",
     })
+  if (given.skippedFaults !== undefined && plans.length === 0)
+    throw new UsageError('BAD_OPTION', '--skip-fault names a line of a plan, but this run has no plan', {
+      hint: 'Give the plan with --nemesis, or leave out --skip-fault.',
+    })
   const scenario = withClientRecovery(withAllSettings(given, parts))
   const run = { ...parts, scenario }
   // The upper limit is about the clusters that ordeal can configure, so it does not apply to the user's own.

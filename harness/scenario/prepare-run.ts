@@ -31,6 +31,8 @@ export type PreparedRun = ResolvedScenario &
     readonly schedule?: Schedule
     /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
     readonly retriesMissed?: boolean
+    /** If true, a real run saves the seconds that it takes to compare the servers' final states and to list their packages. */
+    readonly skipsSlowEvidence?: boolean
     /** Sentences on the faults that `all` or the defaults would have had on another engine, or in a longer run. */
     readonly leftOut?: readonly string[]
     /** For `all` and the defaults, prepares the same run again without the fault types that turned out not to work here. */
@@ -135,7 +137,7 @@ export function prepareRun(
   plugins: readonly UserCode[],
 ): PreparedRun {
   const { own, plans, code, planFiles } = faults
-  const { attached, producers } = scenario
+  const { attached, producers, skippedFaults: skipped } = scenario
   return {
     // The scenario is stored with the run, so the secrets in its commands give way to placeholders.
     scenario: {
@@ -145,7 +147,7 @@ export function prepareRun(
       ...(producers && { producers: producers.map(commandWithoutSecrets) }),
     },
     ...parts,
-    faultPlans: [...plans.values()].map(({ plan }) => plan),
+    faultPlans: [...plans.values()].map(({ plan }) => (skipped ? { ...plan, skipped } : plan)),
     nemeses: code,
     familyFiles: [...own].flatMap(([path, families]) => (families.length === 0 ? [] : path)),
     planFiles,

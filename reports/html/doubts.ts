@@ -3,15 +3,21 @@
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { LogQuote } from '../../harness/core/results/log-quote.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { experimentRows } from '../diagnosis/experiment.ts'
 import { findingGroups, leadFinding } from '../doubt-sentences.ts'
+import { capitalized } from '../format.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
 import { captionOf, introductionOf, quoteOfAnomaly } from '../quote-sentences.ts'
 import { LOG_LINES, logExcerpt } from '../server-log.ts'
 import { clipped } from '../visible.ts'
 import { details } from './blocks.ts'
+import { crashBlocks } from './crashes.ts'
 import { type Content, html } from './markup.ts'
 
-export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results' | 'quotes'>): Content {
+export function findingBlocks(
+  record: Pick<RunRecord, 'verdict' | 'results' | 'quotes'>,
+  remedyLabel = 'Next',
+): Content {
   return findingGroups(record, leadFinding(record)).map(({ code, rest, errors, logs, quote, why, remedy }) => [
     html`<p class="lead"><b>Finding</b> <code>${code}</code>${clipped(rest, LONGEST_ROW)}</p>`,
     errors.map(
@@ -21,8 +27,23 @@ export function findingBlocks(record: Pick<RunRecord, 'verdict' | 'results' | 'q
     logs.map(serverLog),
     quoteBlock(quote),
     why !== '' && html`<p class="lead"><b>Why:</b> ${clipped(why, LONGEST_ROW)}</p>`,
-    html`<p class="lead"><b>Next:</b> ${remedy}</p>`,
+    html`<p class="lead"><b>${remedyLabel}:</b> ${remedy}</p>`,
   ])
+}
+
+/** Shows the findings and crashes of a run without an anomaly, with the experiment on them. `typed` makes a command ready to paste. */
+export function troubleBlocks(record: RunRecord, folder: string, typed: (command: string) => string): Content {
+  const rows = experimentRows(record, folder)
+  const experiment = rows.map(({ label, text, isCommand }) =>
+    isCommand
+      ? html`<p class="lead"><code class="command" data-folder="./">${typed(text)}</code></p>`
+      : html`<p class="lead"><b>${capitalized(label)}:</b> ${clipped(text, LONGEST_ROW)}</p>`,
+  )
+  return [
+    findingBlocks(record, rows.some(({ isCommand }) => isCommand) ? 'Hint' : 'Next'),
+    crashBlocks(record),
+    experiment,
+  ]
 }
 
 export function anomalyQuote(record: Pick<RunRecord, 'quotes'>): Content {

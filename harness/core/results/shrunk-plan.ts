@@ -2,27 +2,58 @@
 
 export type PlanSize = { readonly faults: number; readonly timeNs: number }
 
-/** A hit is a run that showed the anomaly. */
+/** A hit is a run that showed the finding. */
 export type HitCount = { readonly hits: number; readonly tries: number }
 
-export type ShrunkPlan = {
+/** A fault or a setting of the small plan, with the runs of that plan in which only this part was left out. */
+export type PartCount = {
+  readonly kind: 'fault' | 'setting'
+  /** A text such as 'kill leader at 2 s' or 'snapshots=often'. */
+  readonly text: string
+  readonly without: HitCount
+}
+
+/** The experiment that says what a finding needs. */
+export type ShrinkCounts = {
+  /** The name of the finding. */
+  readonly finding: string
+  readonly isSimulated: boolean
+  /** The runs of the small plan. */
+  readonly runs: HitCount
+  readonly parts: readonly PartCount[]
+  /** What the original run had, and the small plan has not. */
+  readonly removed: { readonly faults: number; readonly settings: readonly string[] }
+}
+
+export type KeptPlan = {
+  /** The plan as YAML, and the file that holds it. For an assertion, these are the remaining faults and the user's own plan. */
+  readonly plan: string
+  readonly file: string
+  /** Those of the user's settings that are left. */
+  readonly settings: readonly string[]
+  /** The command that runs the plan. */
+  readonly command: string
+  /** For an assertion, the lines of the user's plan whose faults the command skips. */
+  readonly skipped?: readonly string[]
+}
+
+export type ShrunkPlan = KeptPlan & {
   /** The folder of the run that was shrunk. */
   readonly original: string
+  /** The finding that was shrunk, which need not be an anomaly. */
   readonly anomaly: { readonly checker: string; readonly name: string }
   readonly before: PlanSize
   readonly after: PlanSize
-  /** The plan as YAML, and the file that holds it. */
-  readonly plan: string
-  readonly file: string
-  /** The folder of one run of the plan that showed the anomaly. */
+  /** The folder of one run of the plan that showed the finding. */
   readonly folder: string
-  /** The command that runs the plan. */
-  readonly command: string
   readonly isSimulated: boolean
-  /** How often the shrunk plan was run in total, and how many of those runs showed the anomaly. */
+  /** How often the shrunk plan was run in total, and how many of those runs showed the finding. */
   readonly runs: HitCount
   /** The runs of the plan that were made after the search had chosen it. Only they are an unbiased sample. */
   readonly freshRuns: HitCount
+  readonly counts: ShrinkCounts
+  /** The smallest plan that ever showed the finding, if that is a smaller one, which did not prove reliable. */
+  readonly smallest?: KeptPlan & { readonly size: PlanSize; readonly runs: HitCount }
 }
 
 export type ShrinkResult = ShrunkPlan & {
