@@ -111,6 +111,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     ...BASE,
     'nemesis/',
     'checkers/',
+    '@babel/',
     'node:',
     ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'app/', 'workloads/'),
   ],
