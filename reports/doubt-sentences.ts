@@ -5,10 +5,10 @@ import { type Doubt, type DoubtCode, doubting, doubtsOf, isFinding, remedyOf } f
 import type { LogQuote } from '../harness/core/results/log-quote.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { withSubject } from './check-subjects.ts'
-import { whyOfDoubt } from './diagnosis/why.ts'
 import type { Row } from './labelled-rows.ts'
 import { quoteOfAnomaly, quoteRows } from './quote-sentences.ts'
 import { logExcerpt } from './server-log.ts'
+import { whyOfDoubt } from './suspects/why-of-doubt.ts'
 
 type Judged = Pick<RunRecord, 'verdict' | 'reasons' | 'results' | 'quotes'>
 type Quoting = RunRecord | Pick<Judged, 'results' | 'quotes'>

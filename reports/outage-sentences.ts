@@ -14,11 +14,11 @@ import {
 import { HELD_NS, outageKindAsked } from '../harness/core/outages/requests.ts'
 import { kindsOf } from '../harness/core/results/expectation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
-import { suspectFaults } from './diagnosis/suspect-faults.ts'
 import { actingBetween, type FaultView } from './fault-view.ts'
 import { counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 import { isInvocation } from './operation-view.ts'
+import { suspectFaults } from './suspects/suspect-faults.ts'
 import { clipped } from './visible.ts'
 
 const MOST_FAULTS = 3

@@ -21,19 +21,19 @@ import { neededSentences } from '../needed-parts.ts'
 import { type OperationView, operationsOf } from '../operation-view.ts'
 import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
 import { serviceCause, serviceHeadline } from '../service-steps.ts'
+import { givenSettingsSentences, suspectsText } from '../suspects/circumstances.ts'
+import { periodOfAnomaly, tracedMoment } from '../suspects/finding-period.ts'
+import { suspectFaults } from '../suspects/suspect-faults.ts'
 import { countingHeadline } from '../total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
-import { givenSettingsSentences, suspectsText } from './circumstances.ts'
 import { type Contradiction, contradictionOf } from './contradiction.ts'
 import { unpromised } from './disk-promises.ts'
 import { electionCause } from './election-cause.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'
 import { consumerSentences, insideSentences, monitorSentences } from './evidence-sentences.ts'
-import { periodOfAnomaly, tracedMoment } from './finding-period.ts'
 import { type NextStep, nextStep, shrinkStep } from './next-step.ts'
 import { outageCause } from './outage-cause.ts'
 import { type CodeAdvice, ownCodeCause } from './own-code-cause.ts'
-import { suspectFaults } from './suspect-faults.ts'
 import { watchCause } from './watch-cause.ts'
 import { whatBroke } from './what-broke.ts'
 import { whyOfAnomaly } from './why.ts'
@@ -104,7 +104,7 @@ function explanationOf(record: RunRecord, history: History, lead: Anomaly, found
     outageCause(record, history, lead) ??
     watchCause(record, history, lead) ??
     electionCause(record, history, lead, views)
-  const traced = tracedMoment(record, copies)
+  const traced = tracedMoment(record, copies?.loss)
   const period = periodOfAnomaly(record, lead, operations, cause?.sinceNs ?? traced?.fromNs)
   const closest = cause?.faults ?? (traced && suspectFaults(record, traced).slice(0, 1))
   // Crash points are experiments, which say themselves which kills did the damage.

@@ -5,9 +5,9 @@ import { testedCount } from '../../harness/core/roles.ts'
 import { declaredFor } from '../declared.ts'
 import { DISK_FAMILIES, lostDataSentence } from '../disk-sentences.ts'
 import { listed } from '../format.ts'
-import { familyIn } from './fault-steps.ts'
+import { familyIn } from '../suspects/fault-steps.ts'
+import { type FindingPeriod, faultsUntil } from '../suspects/suspect-faults.ts'
 import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
-import { type FindingPeriod, faultsUntil } from './suspect-faults.ts'
 
 export type DiskPromise = {
   readonly sentence: string

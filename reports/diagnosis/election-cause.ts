@@ -7,8 +7,8 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import { declaredFor } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
-import type { Cause } from './circumstances.ts'
-import { partitionOf } from './partition.ts'
+import type { Cause } from '../suspects/circumstances.ts'
+import { partitionOf } from '../suspects/partition.ts'
 
 /** A change of leader shows in the history within this time, because clients poll each node several times a second. */
 const NOTICED_NS = 1e9

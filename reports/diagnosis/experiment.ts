@@ -5,7 +5,7 @@ import { crashesOf, crashRows } from '../crash-sentences.ts'
 import { findingRows, leadFinding } from '../doubt-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { neededSentences } from '../needed-parts.ts'
-import { periodOfDoubt } from './finding-period.ts'
+import { periodOfDoubt } from '../suspects/finding-period.ts'
 import { shrinkStep } from './next-step.ts'
 
 /** Returns no rows for an invalid run, whose diagnosis has them. The command needs the run's `folder`. */

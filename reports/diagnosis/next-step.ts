@@ -6,8 +6,9 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
 import { isWorthShrinking, shrinkCommand } from '../plan-steps.ts'
-import type { FindingPeriod } from './suspect-faults.ts'
-import { isBeforeFaults } from './why.ts'
+import { safeRerunCommand } from '../safe-rerun.ts'
+import { isBeforeFaults } from '../suspects/finding-period.ts'
+import type { FindingPeriod } from '../suspects/suspect-faults.ts'
 
 export type NextStep = {
   /** What the reader should do next. */
@@ -34,7 +35,7 @@ export function nextStep(
   advice?: string,
 ): NextStep {
   const change = safeSettingsStep(blamed)
-  if (change !== undefined) return { next: change }
+  if (change !== undefined) return { next: change, nextCommand: (folder) => safeRerunCommand(record, folder, blamed) }
   // An expected violation needs no advice.
   if (advice !== undefined || record.expectationMet) return { next: advice }
   if (anomaly.name === LONG_OUTAGE)

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { seconds } from '../format.ts'
 import { exitNotes } from '../outage-sentences.ts'
-import type { Cause } from './circumstances.ts'
+import type { Cause } from '../suspects/circumstances.ts'
 
 /** The leader is sampled twice a second, and a sample may wait for a silent node. So an election is seen up to this much later. */
 const SEEN_WITHIN_NS = 2e9

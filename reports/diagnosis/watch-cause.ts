@@ -6,7 +6,7 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { WatchEvent, WatchMessage } from '../../harness/core/watch.ts'
 import { counted, seconds } from '../format.ts'
 import { isInvocation, type OperationView, operationsOf, operationView } from '../operation-view.ts'
-import type { Cause } from './circumstances.ts'
+import type { Cause } from '../suspects/circumstances.ts'
 
 type Streamed = { readonly watches?: readonly { readonly messages: readonly WatchMessage[] }[] }
 

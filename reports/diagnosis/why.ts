@@ -1,15 +1,14 @@
-/** Explains a finding. Only a trace, a cited promise or an experiment names a cause. Everything else is an observation. */
-import type { Doubt } from '../../harness/core/doubts/doubt.ts'
+/** Explains an anomaly. Only a trace, a cited promise or an experiment names a cause. Everything else is an observation. */
 import { spelledOut } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { neededSentences } from '../needed-parts.ts'
-import { givenSettingsSentences, NO_CAUSE, type SuspectsText, suspectsText } from './circumstances.ts'
-import { downSentences } from './dropped-data.ts'
+import { givenSettingsSentences, NO_CAUSE, type SuspectsText } from '../suspects/circumstances.ts'
+import { downSentences } from '../suspects/dropped-data.ts'
+import { isBeforeFaults } from '../suspects/finding-period.ts'
+import type { FindingPeriod } from '../suspects/suspect-faults.ts'
 import { crashSentences, monitorSentences } from './evidence-sentences.ts'
-import { periodOfDoubt } from './finding-period.ts'
 import { defectSentences } from './setting-sentences.ts'
-import type { FindingPeriod } from './suspect-faults.ts'
 
 export type Grounds = {
   readonly period: FindingPeriod
@@ -47,23 +46,4 @@ export function whyOfAnomaly(
     ...suspects.rest,
   ]
   return [...sentences, ...givenSettingsSentences(record, sentences)].join(' ')
-}
-
-/** Returns what came before a finding that leaves the verdict unknown. The text is empty if the run had no fault and no setting. */
-export function whyOfDoubt(record: RunRecord, finding: Doubt): string {
-  const needed = neededSentences(record)
-  if (needed !== undefined) return needed
-  const period = periodOfDoubt(record, finding)
-  const suspects = suspectsText(record, period)
-  const sentences = [...suspects.sentences, ...suspects.rest]
-  return [
-    ...(sentences.length === 0 ? [] : [NO_CAUSE, ...sentences]),
-    ...(isBeforeFaults(record, period) ? ['This happened before the first fault.'] : []),
-    ...givenSettingsSentences(record, []),
-  ].join(' ')
-}
-
-/** Returns true if the run has faults, but the finding had shown before the first one began. */
-export function isBeforeFaults({ faults }: RunRecord, { toNs }: FindingPeriod): boolean {
-  return faults.length > 0 && faults.every(({ phases }) => (phases.planned ?? 0) > toNs)
 }

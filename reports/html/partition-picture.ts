@@ -1,8 +1,8 @@
 /** Draws a partition as a ring of nodes. What is cut is red and dashed, and a link that is cut one way has an arrow for each direction. */
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { partitionOf, partitionText, type Split } from '../diagnosis/partition.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
+import { partitionOf, partitionText, type Split } from '../suspects/partition.ts'
 import { px } from './axis.ts'
 import { type Content, html, type Markup } from './markup.ts'
 import { arrow, at, drawing, type Point, path, svgText } from './svg.ts'

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { because } from '../../harness/core/doubts/doubt.ts'
-import { givenSettingsSentences, suspectsText } from '../../reports/diagnosis/circumstances.ts'
-import { suspectFaults } from '../../reports/diagnosis/suspect-faults.ts'
 import { htmlReport } from '../../reports/html/page.ts'
 import { safetyRows } from '../../reports/safety-sentences.ts'
+import { givenSettingsSentences, suspectsText } from '../../reports/suspects/circumstances.ts'
+import { suspectFaults } from '../../reports/suspects/suspect-faults.ts'
 import { textReport } from '../../reports/text/run.ts'
 import { validRun } from '../support/sample-run.ts'
 

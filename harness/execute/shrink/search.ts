@@ -9,7 +9,7 @@
  *    from the previous timeline, and from then on it repeats each try until the test in rate-test.ts decides.
  * 5. With the time that is left, it shortens the faults, and repeats steps 3 and 4.
  */
-import type { FindingPeriod } from '../../../reports/diagnosis/suspect-faults.ts'
+import type { FindingPeriod } from '../../../reports/suspects/suspect-faults.ts'
 import type { HitCount, PartCount } from '../../core/results/shrunk-plan.ts'
 import { scaled } from './edits.ts'
 import { partsOf, type RemovablePart } from './parts.ts'

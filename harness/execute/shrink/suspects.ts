@@ -1,8 +1,8 @@
 /** Guesses which faults a finding needs, in the order in which reports suspect them. */
 
-import { periodOfAnomaly, periodOfDoubt } from '../../../reports/diagnosis/finding-period.ts'
-import { type FindingPeriod, faultsUntil, suspectFaults } from '../../../reports/diagnosis/suspect-faults.ts'
 import { operationsOf } from '../../../reports/operation-view.ts'
+import { periodOfAnomaly, periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
+import { type FindingPeriod, faultsUntil, suspectFaults } from '../../../reports/suspects/suspect-faults.ts'
 import type { History } from '../../core/history/history.ts'
 import type { RunFinding } from '../../core/results/finding.ts'
 import { leadAnomaly } from '../../core/results/lead-anomaly.ts'

@@ -2,7 +2,7 @@
 import type { Browser, Page } from './dom.ts'
 
 /**
- * A command ends with the path that a run's folder had when the page was written, but CI moves that folder. So a page that is
+ * A command has the path that a run's folder had when the page was written, but CI moves that folder. So a page that is
  * opened as a file takes the path from its own address. `data-folder` has the way from the page to the folder.
  */
 export function startCommands(page: Page, browser: Browser): void {
@@ -15,7 +15,7 @@ export function startCommands(page: Page, browser: Browser): void {
     const name = path.slice(path.lastIndexOf('/'))
     const quoted = /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
     // A page that was sent without its folder lies in a folder with another name.
-    command.textContent = command.textContent.replace(/(?:'[^']*'|\\'|[^\s'])+$/, (written) =>
+    command.textContent = command.textContent.replace(/(?:'[^']*'|\\'|[^\s'])+/g, (written) =>
       written.replace(/'$/, '').endsWith(name) ? quoted : written,
     )
   }

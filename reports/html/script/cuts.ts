@@ -5,7 +5,7 @@ import type { FaultOp } from '../../../harness/core/history/op.ts'
 import { nodesOfScenario } from '../../../harness/core/node-names.ts'
 import type { FaultSummary } from '../../../harness/core/results/record.ts'
 import type { AttemptSpec } from '../../../harness/core/results/script-record.ts'
-import { partitionOf, type Split } from '../../diagnosis/partition.ts'
+import { partitionOf, type Split } from '../../suspects/partition.ts'
 
 /** `began` and `ended` are indexes in the history. */
 export type ConfirmedCut = Split & { readonly began: number; readonly ended: number }

@@ -1,17 +1,17 @@
 /** Says when a finding showed. If nothing says when, it may have been at any time. */
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
 import { rivalClaims } from '../../harness/core/raft/terms.ts'
+import type { CopyChange } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { OperationView } from '../operation-view.ts'
-import { isLoss } from './dropped-data.ts'
-import type { EntryCopies } from './entry-copies.ts'
-import type { FindingPeriod } from './suspect-faults.ts'
+import { isLoss } from '../suspects/dropped-data.ts'
+import type { FindingPeriod } from '../suspects/suspect-faults.ts'
 
 /** Returns the moment at which the simulator's trace shows a node going wrong. */
-export function tracedMoment({ inside }: RunRecord, copies: EntryCopies | undefined): FindingPeriod | undefined {
+export function tracedMoment({ inside }: RunRecord, lost: CopyChange | undefined): FindingPeriod | undefined {
   const wrong = inside?.events.filter(({ wrong, kind }) => wrong && kind !== 'operation') ?? []
-  const loss = copies && { timeNs: copies.loss.timeNs, nodes: [copies.loss.node] }
+  const loss = lost && { timeNs: lost.timeNs, nodes: [lost.node] }
   const event = loss ?? wrong.find(({ sentence }) => sentence === inside?.gist) ?? wrong[0]
   return event && { fromNs: event.timeNs, toNs: event.timeNs, nodes: event.nodes }
 }
@@ -46,4 +46,9 @@ export function periodOfDoubt(
   if (timeNs !== undefined) return { fromNs: timeNs, toNs: timeNs, nodes: [node] }
   const unended = service?.outages.filter(({ mostNs }) => mostNs === undefined).map(({ fromNs }) => fromNs) ?? []
   return { fromNs: unended.length === 0 ? 0 : Math.min(...unended), toNs: durationNs }
+}
+
+/** Returns true if the run has faults, but the finding had shown before the first one began. */
+export function isBeforeFaults({ faults }: RunRecord, { toNs }: FindingPeriod): boolean {
+  return faults.length > 0 && faults.every(({ phases }) => (phases.planned ?? 0) > toNs)
 }
