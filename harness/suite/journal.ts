@@ -146,6 +146,7 @@ const lineSchema = v.union([
         witness: v.string(),
         repeat: v.string(),
         suiteCommand: v.exactOptional(v.string()),
+        nextCommand: v.exactOptional(v.string()),
       }),
     ),
     found: v.exactOptional(v.array(v.string())),

@@ -4,6 +4,7 @@
  */
 
 import { diagnosisOf, diagnosisRows } from '../../reports/diagnosis/diagnosis.ts'
+import { experimentRows } from '../../reports/diagnosis/experiment.ts'
 import { safeSettingsStep } from '../../reports/diagnosis/next-step.ts'
 import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { blamedRows, settingSentences } from '../../reports/diagnosis/setting-sentences.ts'
@@ -226,7 +227,15 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
     const finding = leadFinding(record)
     const headline = finding && { headline: capitalized(clipped(finding.sentence, LONGEST_SENTENCE)) }
     const witness = (record.quotes ?? []).flatMap(quoteLines).join('\n')
-    return { kind: record.verdict, ...headline, cause: whyUnknown(record), witness, repeat }
+    const nextCommand = experimentRows(record, 'FOLDER').find(({ isCommand }) => isCommand)?.text
+    return {
+      kind: record.verdict,
+      ...headline,
+      cause: whyUnknown(record),
+      witness,
+      repeat,
+      ...(nextCommand && { nextCommand }),
+    }
   }
   const { headline, what, lead, names, next } = diagnosis
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
@@ -241,6 +250,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
     ...logged,
   ].join('\n')
   const { warnings = [] } = record
+  const nextCommand = diagnosis.nextCommand?.('FOLDER')
   const cause = [`${headline}.`, ...warnings.map((text) => `Note: ${text}`), what, isExplained && why, next]
   const rows = [...diagnosisRows(isExplained ? diagnosis : unexplained), ...rowsOf({ warning: warnings })]
   return {
@@ -250,6 +260,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
     rows: rows.map(({ label, text }) => ({ label, text: clipped(text, LONGEST_ROW) })),
     witness,
     repeat,
+    ...(nextCommand && { nextCommand }),
   }
 }
 

@@ -95,14 +95,6 @@ export function banner(
   { folder, hasPlanFile, command }: Location,
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
-  const finding = leadFinding(record)
-  const headline =
-    diagnosis?.headline ?? (finding ? clipped(finding.sentence, LONGEST_SENTENCE) : plainHeadline(record))
-  const settings = chosenSettings(record.scenario, record.declared).map((setting) => [
-    ' ',
-    tag('setting', clipped(setting, 60)),
-  ])
-  const subtitle = [runFacts(record).join(' · '), settings]
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
   const typed = (line: string): string => line.replace(/^ordeal(?= )/, () => command)
   const [picture, ...otherPictures] = pictures(record, history, faults, colour, diagnosis).filter(Boolean)
@@ -112,7 +104,7 @@ export function banner(
   // Steps and crash points have tables that say what each of them damaged.
   const timings = (record.app ?? record.crashPoints) === undefined ? timingSentences(damages, faults) : []
   const nextCommand = diagnosis?.nextCommand?.(folder ?? 'FOLDER')
-  const first = verdictCard(record.verdict, headline, subtitle, [
+  const first = verdictCard(record.verdict, diagnosis?.headline ?? plainHeadline(record), subtitleOf(record), [
     totalFigures(totalsOf(record), damagesOf(record)),
     diagnosis === undefined
       ? html`<p class="lead">${meaning(record)}</p>`
@@ -194,7 +186,17 @@ function hasOnlyFaults({ verdict, scenario, counts }: RunRecord): boolean {
   return verdict === 'unknown' && scenario.workload === 'own-code' && Object.keys(counts.byFunction).length === 0
 }
 
+function subtitleOf(record: RunRecord): Content {
+  const settings = chosenSettings(record.scenario, record.declared).map((each) => [
+    ' ',
+    tag('setting', clipped(each, 60)),
+  ])
+  return [runFacts(record).join(' · '), settings]
+}
+
 function plainHeadline(record: RunRecord): string {
+  const finding = leadFinding(record)
+  if (finding !== undefined) return clipped(finding.sentence, LONGEST_SENTENCE)
   if (hasOnlyFaults(record)) return 'The faults of this session'
   const ofPlan = record.results.find(({ checker }) => checker === PLAN_CHECKER)?.doubts?.[0]
   // The reasons below the headline have the step's file and line, and the later steps that failed.

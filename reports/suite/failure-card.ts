@@ -3,7 +3,7 @@ import { quoted } from '../../harness/core/replay-command.ts'
 import { capitalized } from '../format.ts'
 import { definition, details } from '../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../html/markup.ts'
-import { type FailureRow, failureTitle } from './rows.ts'
+import { type FailureRow, failureTitle, nextCommandOf } from './rows.ts'
 import { addressOf, linked, outcomeTag } from './run-table.ts'
 
 /** `file` is the suite's file, and `command` has the words that start ordeal in the user's shell. */
@@ -18,10 +18,12 @@ export function failureCard(row: FailureRow, { number, file, command, picture }:
   ]
   const rows = row.rows.map(({ label, text }) => definition(capitalized(label), text))
   const inProject = row.repeat.replace(/^ordeal(?= )/, () => command)
+  const next = nextCommandOf(row)?.replace(/^ordeal(?= )/, () => command)
   const body = ownLines(
     html`<div class="finding-head">${head}</div>`,
     headline !== undefined && html`<p class="headline">${headline}</p>`,
     html`<dl class="cause">${rows}</dl>`,
+    next !== undefined && commandBox(`next-${number}`, 'Try next', next, folder),
     picture,
     witness !== '' && details('Witness', html`<pre>${witness}</pre>`),
     folder !== undefined &&

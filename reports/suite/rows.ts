@@ -1,6 +1,7 @@
 /** Builds the rows that all reports of a suite share. Runs with the same cause share a row. */
 
 import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
+import { quoted } from '../../harness/core/replay-command.ts'
 import {
   type CellChange,
   type CellResult,
@@ -44,6 +45,11 @@ export type FailureRow = Failure & {
   readonly isNew: boolean
   /** The anomalies of these runs that are new since the baseline. The worst one, `kind`, need not be among them. */
   readonly newKinds: readonly string[]
+}
+
+/** Returns the command of the next step, if the run's folder was kept. `out` is the path of the suite's folder. */
+export function nextCommandOf({ nextCommand, folder }: FailureRow, out = ''): string | undefined {
+  return folder === undefined ? undefined : nextCommand?.replace('FOLDER', () => quoted(out + folder))
 }
 
 export type NotRunRow = {

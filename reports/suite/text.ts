@@ -9,6 +9,7 @@ import {
   failureRows,
   failureTitle,
   firstOf,
+  nextCommandOf,
   notRunRows,
   STATUS_SYMBOL,
   sentenceLists,
@@ -29,6 +30,7 @@ export function suiteText(result: SuiteResult, pagePath: string): string {
       ...row.rows.flatMap(({ label, text }) =>
         wrapped(text, WIDTH - LABEL_WIDTH).map((line, i) => (i === 0 ? label : '').padEnd(LABEL_WIDTH) + line),
       ),
+      ...[nextCommandOf(row, out) ?? []].flat().map((command) => 'try'.padEnd(LABEL_WIDTH) + command),
       'repeat'.padEnd(LABEL_WIDTH) + again(row),
     ]),
   )

@@ -73,6 +73,8 @@ export type Failure = {
   readonly repeat: string
   /** A shorter command for the same, which needs the suite's file. */
   readonly suiteCommand?: string
+  /** The command of the next step. The word FOLDER stands for the run's folder. */
+  readonly nextCommand?: string
 }
 
 /** A run that reached a verdict. */
