@@ -1,10 +1,13 @@
 /** Says which faults and settings a finding needed, from the counts of `ordeal shrink`. */
+import { ASSERTION_FAILED } from '../harness/core/results/assertion.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { HitCount, PartCount, ShrinkCounts } from '../harness/core/results/shrunk-plan.ts'
 import { counted, listed } from './format.ts'
 
 /** A part is called needed only if luck alone would give its counts at most this often. */
 const LUCK_MAX = 0.05
+const WITHOUT_FAULTS =
+  'The assertion fails without any fault too. If it expects the effect of a fault, such as a failover, this does not explain the original run.'
 
 /** Returns the `why` of the small run that `ordeal shrink` has kept, or undefined for any other run. */
 export function neededSentences({ shrunk }: Pick<RunRecord, 'shrunk'>): string | undefined {
@@ -12,11 +15,13 @@ export function neededSentences({ shrunk }: Pick<RunRecord, 'shrunk'>): string |
   const { finding, isSimulated, runs, parts, removed } = shrunk
   const gone = [...(removed.faults === 0 ? [] : [counted(removed.faults, 'fault')]), ...removed.settings]
   const often = isSimulated ? 'with this seed' : `in ${runs.hits} of ${counted(runs.tries, 'run')}`
+  const isVacuous = finding === ASSERTION_FAILED && removed.faults > 0 && parts.every(({ kind }) => kind !== 'fault')
   const groups = Map.groupBy(parts, (part) => conclusionOf(part, shrunk))
   return [
     `This plan showed ${finding} ${often}.`,
     ...[...groups].map(([conclusion, same]) => `${conclusion}: ${same.map(partText).join('; ')}.`),
     ...(gone.length === 0 ? [] : [`Removed from the original run: ${listed(gone)}.`]),
+    ...(isVacuous ? [WITHOUT_FAULTS] : []),
   ].join(' ')
 }
 

@@ -14,13 +14,12 @@ type Repeated = Pick<RunRecord, 'scenario' | 'replay'>
 
 /**
  * Returns `ordeal run FOLDER --set KEY=VALUE`, or undefined if no command can make all of these changes. A folder that this machine
- * wrote needs no `--trust-plugins`. Set `isTrusted` only if the user gave that option, because the command must not grant it unasked.
+ * wrote needs no `--trust-plugins`.
  */
 export function safeRerunCommand(
   record: Repeated,
   folder: string | undefined,
   blamed: readonly PromiseRow[],
-  isTrusted = false,
 ): string | undefined {
   const { scenario } = record
   const system = SHIPPED_SYSTEMS.find(({ name }) => name === scenario.system)
@@ -32,7 +31,7 @@ export function safeRerunCommand(
   if (folder === undefined || names.length === 0 || names.length < pairs.length) return undefined
   if (!isRepeatable(record, system) || !names.every((name) => canSet(name, scenario, system))) return undefined
   if (system !== undefined && refuses(system, scenario, set)) return undefined
-  const flags = flagsText({ set: assignmentsOf(set), ...(isTrusted && { trustPlugins: true }) })
+  const flags = flagsText({ set: assignmentsOf(set) })
   return `ordeal run ${quoted(folder || '.')} ${flags}`
 }
 

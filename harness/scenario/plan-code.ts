@@ -2,12 +2,22 @@
  * Reads the source of a TypeScript plan, for two things that leave no trace when it runs: an assertion that holds, and a call of a
  * generator function whose result is dropped. Every doubt counts in favour of the plan.
  */
-import type { CallExpression, Identifier, Node } from '@babel/types'
+import type { CallExpression, Node } from '@babel/types'
 import { FAMILY_VERBS } from '../core/faults/built-in.generated.ts'
 import { methodName } from '../core/plan/grammar.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
-import { ancestorsOf, childrenOf, importedFile, importOf, nodesIn, parentOf, programOf, targetsOf } from './syntax.ts'
+import {
+  ancestorsOf,
+  childrenOf,
+  importedFile,
+  importOf,
+  namespaceMemberOf,
+  nodesIn,
+  parentOf,
+  programOf,
+  targetsOf,
+} from './syntax.ts'
 
 const ASSERTION_NAME = /^(?:(?:assert|expect)(?:[A-Z_]\w*)?|should)$/
 const ASSERTION_MODULE = /^(?:(?:node:)?assert(?:\/strict)?|chai)$/
@@ -69,6 +79,8 @@ function parametersOf(node: Node): readonly Node[] {
 }
 
 function childrenUpToFault(node: Node): readonly Node[] {
+  // The name of a namespace stands for its whole file, of which only this member is used.
+  if (namespaceMemberOf(node) !== undefined) return []
   const children = childrenOf(node)
   const fault = node.type === 'BlockStatement' ? children.findIndex(isFault) : -1
   return fault < 0 ? children : children.slice(0, fault + 1)
@@ -104,8 +116,8 @@ function refuseDroppedHelpers(start: Node): void {
     if (helper === undefined || !isGenerator(helper)) continue
     throw planMistake(
       helper.loc ? { file: helper.loc.filename, line: helper.loc.start.line } : undefined,
-      `the steps of '${helper.name}' are never executed, because it is called without \`yield*\``,
-      `Write \`yield* ${helper.name}(...)\`, with the star. To call it for each item of a list, use a \`for\` loop.`,
+      `the steps of '${nameOf(helper)}' are never executed, because it is called without \`yield*\``,
+      `Write \`yield* ${nameOf(helper)}(...)\`, with the star. To call it for each item of a list, use a \`for\` loop.`,
     )
   }
 }
@@ -123,14 +135,14 @@ function isDropped(node: Node): boolean {
 }
 
 /** Returns the name in `name()`, `list.forEach(name)` or `list.forEach(() => name())`. */
-function helperOf({ callee, arguments: [first] }: CallExpression): Identifier | undefined {
-  if (callee.type === 'Identifier') return callee
+function helperOf({ callee, arguments: [first] }: CallExpression): Node | undefined {
+  if (callee.type === 'Identifier' || namespaceMemberOf(callee) !== undefined) return callee
   if (nameOf(callee) !== 'forEach') return undefined
   if (first?.type === 'ArrowFunctionExpression' && first.body.type === 'CallExpression') return helperOf(first.body)
   return first?.type === 'Identifier' ? first : undefined
 }
 
-function isGenerator(name: Identifier): boolean {
+function isGenerator(name: Node): boolean {
   const values = reachedFrom(name, (node) =>
     node.type === 'VariableDeclarator' && node.id.type === 'Identifier' && node.init
       ? [node.init]

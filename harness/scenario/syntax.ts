@@ -94,12 +94,23 @@ function declarationsOf(name: string, around: readonly Node[]): readonly Node[] 
 
 /** Returns what a name or an import may stand for. An import whose export cannot be told stands for the whole program. */
 export function targetsOf(node: Node): readonly Node[] {
+  const member = namespaceMemberOf(node)
+  if (member !== undefined) return member
   const file = importedFile(node)
   const program = file === undefined ? undefined : programOf(file)
   if (program !== undefined) return exportsOf(program, importOf(node)?.name)
   const parent = parentOf(node)
   const isUse = node.type === 'Identifier' && parent && types.isReferenced(node, parent, parentOf(parent))
   return isUse ? declarationsOf(node.name, ancestorsOf(node)) : []
+}
+
+/** Returns the export that `h.name` stands for after `import * as h`, or undefined for any other node. */
+export function namespaceMemberOf(node: Node): readonly Node[] | undefined {
+  if (node.type !== 'MemberExpression' || node.computed || node.property.type !== 'Identifier') return undefined
+  const [target, ...others] = targetsOf(node.object)
+  const file = target?.type === 'ImportNamespaceSpecifier' && others.length === 0 ? importedFile(target) : undefined
+  const program = file === undefined ? undefined : programOf(file)
+  return program && exportsOf(program, node.property.name)
 }
 
 function exportsOf(program: Program, name: string | undefined): readonly Node[] {

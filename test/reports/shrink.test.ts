@@ -28,6 +28,13 @@ const RESULT = {
 }
 
 describe('the text of a shrunk plan', () => {
+  it('warns if an assertion fails without any fault, which may be all that it says', () => {
+    const said = (more) => neededSentences({ shrunk: { ...RESULT.counts, ...more } })
+    const parts = [{ kind: 'fault', text: 'kill', without: { hits: 0, tries: 5 } }]
+    expect(said({ finding: 'assertion-failed' })).toContain('fails without any fault too')
+    expect(said({ finding: 'assertion-failed', parts }) + said({})).not.toContain('without any fault')
+  })
+
   it('counts the runs after the choice apart, in the file too', () => {
     const shown = 'lost-write in 9 of 10 runs (4 of 5 after the search had chosen the plan)'
     expect(shrunkPlanText(RESULT)).toContain(`\n  shows    ${shown}\n`)

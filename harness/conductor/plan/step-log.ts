@@ -37,7 +37,9 @@ export const NO_FAULT_HINT = 'Add a fault or an assertion. To test without fault
 /** Returns the names of the plans that tested nothing, because they assert nothing and have no fault among these steps. */
 export function idlePlans(plans: readonly FaultPlan[], steps: readonly StepRecord[]): readonly string[] {
   const hasFault = (name: string): boolean => steps.some(({ plan, did }) => plan === name && did === 'inject')
-  return plans.flatMap(({ name, needsFault }) => (needsFault === true && !hasFault(name) ? name : []))
+  // Code continues past a fault that the user skips, and may assert there.
+  const judged = plans.filter(({ body, skipped = [] }) => typeof body !== 'function' || skipped.length === 0)
+  return judged.flatMap(({ name, needsFault }) => (needsFault === true && !hasFault(name) ? name : []))
 }
 
 export class StepLog {

@@ -4,6 +4,7 @@ import { defaultsOfLength, type Settings } from '../../contracts/options.ts'
 import { impliedBy } from '../../contracts/settings-in-force.ts'
 import { optionsOfRun } from '../../contracts/workload.ts'
 import { assignmentsOf, only, partOf } from '../../core/configuration.ts'
+import { UsageError } from '../../core/errors.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { checkScenario } from '../../scenario/check-scenario.ts'
 import { configure } from '../../scenario/configure.ts'
@@ -21,7 +22,7 @@ export function givenSettings(run: PreparedRun): readonly string[] {
   return assignmentsOf(only(settings, (name, value) => isGiven(name) && ![defaults[name], usual[name]].includes(value)))
 }
 
-/** Returns the run with only these of the settings that the `original` was given. Throws UsageError if the run is impossible without the others. */
+/** Returns the run with only these of the settings that the `original` was given. Throws UsageError if the run is impossible or less safe without the others. */
 export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: readonly string[]): PreparedRun {
   const removed = givenSettings(original).filter((each) => !kept.includes(each))
   if (removed.length === 0) return run
@@ -32,6 +33,10 @@ export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: 
   const options = { set, ...(upgradeTo && { upgradeTo }) }
   const { configuration, ...chosen } = configure(system, options, placeOf(run))
   const settings = { ...usualSettings(run), ...chosen.defaults, ...chosen.settings }
+  const unsafe = newlyUnsafe(run, settings)
+  // The same finding could then come from that setting, and would no longer show the user's problem.
+  if (unsafe !== undefined)
+    throw new UsageError('BAD_OPTION', `the run would have ${unsafe}, which gives up a guarantee`)
   const changed = {
     ...scenario,
     settings,
@@ -40,6 +45,17 @@ export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: 
     ...(election && { election: system.election?.(settings) }),
   }
   return { ...run, scenario: checkScenario(changed, run, run.faultPlans) }
+}
+
+/** Returns one of these `settings` that the run lacks, and under which the system only withholds promises. */
+function newlyUnsafe({ system, scenario }: PreparedRun, settings: Settings): string | undefined {
+  const before = assignmentsOf(scenario.settings)
+  return assignmentsOf(settings).find((each) => {
+    const rows = before.includes(each) ? [] : system.promises.filter((row) => row.settings.includes(each))
+    return (
+      rows.some(({ promised }) => promised === 'not promised') && rows.every(({ promised }) => promised !== 'promised')
+    )
+  })
 }
 
 /** Returns the assignments that a run gets for the keys that the user's files omit. */

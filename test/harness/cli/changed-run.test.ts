@@ -229,11 +229,9 @@ describe('the command that repeats a run with safe values', () => {
     expect(safeRerunCommand({ scenario: { ...scenario, ...more }, replay }, folder, [row(instead)])).toBeUndefined()
   })
 
-  it('has --trust-plugins only if the user gave it', async () => {
+  it('quotes the folder', async () => {
     const stored = await storedRun({ system: 'etcd' })
-    expect(
-      [false, true].map((isTrusted) => safeRerunCommand(stored, 'my runs/1', [row('fsync=on')], isTrusted)),
-    ).toEqual(["ordeal run 'my runs/1' --set fsync=on", "ordeal run 'my runs/1' --set fsync=on --trust-plugins"])
+    expect(safeRerunCommand(stored, 'my runs/1', [row('fsync=on')])).toBe("ordeal run 'my runs/1' --set fsync=on")
   })
 })
 

@@ -157,3 +157,15 @@ describe('a plan in TypeScript', () => {
     expect([waiting, asserting].map((each) => withCodeRead(each).needsFault)).toEqual([true, undefined])
   })
 })
+
+describe('a helper from a namespace', () => {
+  const withCall = (call) =>
+    readFile(`import * as h from './helpers.ts'\nexport default plan(function* (t) { ${call} })`)
+
+  it('is refused without yield*', () =>
+    expect(() => withCall('h.bounce(t)')).toThrow(/steps of 'bounce' are never executed/))
+
+  it('asserts only if that helper does, and not another one of its file', () => {
+    expect([withCall('h.idle()').needsFault, withCall('h.check(1)').needsFault]).toEqual([true, undefined])
+  })
+})

@@ -14,6 +14,12 @@ describe('the settings that shrinking removes', () => {
     expect(givenSettings(await prepared({ system: 'postgres', nodes: '3' }))).toEqual([])
   })
 
+  it('stay if the default gives up a guarantee, since that could explain the finding by itself', async () => {
+    const run = await prepared({ system: 'kafka', set: ['flush=each-record', 'acks=1'] })
+    expect(() => withOnlySettings(run, run, ['acks=1'])).toThrow(/flush=never, which gives up a guarantee/)
+    expect(withOnlySettings(run, run, ['flush=each-record']).scenario.settings.acks).toBe('all')
+  })
+
   it('include the keys of a file, and the printed command gives the run without one of them', async () => {
     const clientConfig = join(temporaryFolder(), 'producer.properties')
     writeFileSync(clientConfig, 'acks=1\nenable.idempotence=false\nlinger.ms=7\n')
