@@ -106,7 +106,9 @@ function explanationOf(record: RunRecord, history: History, lead: Anomaly, found
     electionCause(record, history, lead, views)
   const traced = tracedMoment(record, copies?.loss)
   const period = periodOfAnomaly(record, lead, operations, cause?.sinceNs ?? traced?.fromNs)
-  const closest = cause?.faults ?? (traced && suspectFaults(record, traced).slice(0, 1))
+  // A node may drop its last copy of an entry long after a client has missed the write.
+  const isEarly = traced !== undefined && traced.toNs <= period.toNs
+  const closest = cause?.faults ?? (isEarly ? suspectFaults(record, traced).slice(0, 1) : [])
   // Crash points are experiments, which say themselves which kills did the damage.
   const atPoints = crashPointCause(record, views)
   const suspects = atPoints
