@@ -47,7 +47,7 @@ export function withNamedDamage({ scenario, results, closing }: Judged, whole: H
       results.some(({ stats }) => stats['model'] === 'list-append'),
     ),
     servers: serverCount(scenario),
-    isCaughtUp: haveCaughtUp({ results, closing }),
+    isCaughtUp: haveCaughtUp(results, closing),
   }
   const named = results.map((result) => (isOpen(result) ? namedResult(result, evidence) : result))
   const differ = named.some(({ anomalies }) => anomalies.some(({ replicas }) => replicas?.damage === 'replicas-differ'))
@@ -55,7 +55,7 @@ export function withNamedDamage({ scenario, results, closing }: Judged, whole: H
 }
 
 /** A replica whose position in the log stayed behind has not caught up. One whose answers alone stayed behind has had its time. */
-function haveCaughtUp({ results, closing }: Omit<Judged, 'scenario'>): boolean {
+function haveCaughtUp(results: Judged['results'], closing: Judged['closing']): boolean {
   const behind = results.filter(({ doubts = [] }) => doubts.some(({ code }) => code === 'replica-behind'))
   if (behind.some(({ checker }) => checker !== CLOSING_CHECKER && !CHECKERS.includes(checker))) return false
   return closing?.served !== undefined || behind.length > 0
