@@ -45,16 +45,22 @@ export function turnsThatDiffer(whole: History, { schema }: RunFacts): readonly 
 
 /** Returns the result with the replica's name in each finding of this turn, or undefined if the turn has none. */
 export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn): CheckResult | undefined {
-  const when = `after ordeal had made ${leader} the leader at the end of the run, to read its own replica`
   const isOfTurn = ({ ops }: Anomaly): boolean => ops.some((index) => index > start)
-  const named = (anomaly: Anomaly): Anomaly => ({
-    ...anomaly,
-    cause: `This showed ${when}. ${NO_FAULTS} ${anomaly.cause ?? ''}`.trim(),
-  })
   if (result.anomalies.some(isOfTurn))
-    return { ...result, anomalies: result.anomalies.map((each) => (isOfTurn(each) ? named(each) : each)) }
+    return { ...result, anomalies: result.anomalies.map((each) => (isOfTurn(each) ? shownInTurn(each, leader) : each)) }
   // A missing final read is no finding here. The writes that elect a node are never read, and the run itself reports a turn's failed reads.
   const doubts = result.doubts?.filter(({ code }) => code !== 'no-final-read') ?? []
   if (result.verdict !== 'unknown' || doubts.length === 0) return undefined
-  return { ...result, ...doubting(...doubts.map((each) => ({ ...each, sentence: `${when}, ${each.sentence}` }))) }
+  return {
+    ...result,
+    ...doubting(...doubts.map((each) => ({ ...each, sentence: `${turnText(leader)}, ${each.sentence}` }))),
+  }
+}
+
+export function shownInTurn(anomaly: Anomaly, leader: string): Anomaly {
+  return { ...anomaly, cause: `This showed ${turnText(leader)}. ${NO_FAULTS} ${anomaly.cause ?? ''}`.trim() }
+}
+
+function turnText(leader: string): string {
+  return `after ordeal had made ${leader} the leader at the end of the run, to read its own replica`
 }

@@ -2,9 +2,9 @@
 
 import { concludeFacts, type Fact } from '../harness/core/fact.ts'
 import { areOnlyAssertions } from '../harness/core/results/assertion.ts'
+import { damageHeadline } from '../harness/core/results/missed-write.ts'
 import {
   type AttemptSpec,
-  damageHeadline,
   EXITED,
   isStallName,
   type ScriptRecord,

@@ -48,6 +48,8 @@ export type Anomaly = {
 export type ReplicaEvidence = {
   readonly damage: 'lost' | 'replicas-differ' | 'stale' | 'missed'
   readonly sentence?: string
+  /** If set, the write was never acknowledged, but a client had read it. */
+  readonly wasOnlyRead?: true
 }
 
 export type FailedAssertion = {

@@ -193,7 +193,7 @@ export async function checkHistory(driven: DrivenRun, unsaved: readonly string[]
   const facts = factsFor(run, seen)
   const checked = await run.check(whole, facts)
   const findings = judgeHistory(run, whole, seen, () => checked)
-  const history = shownHistory(whole, checked)
+  const history = shownHistory(whole, findings.results)
   const waits = driven.plans?.log.waits ?? []
   return { history, facts, findings: { ...findings, ...(steps && { steps }), ...(waits.length > 0 && { waits }) } }
 }

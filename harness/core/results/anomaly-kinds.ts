@@ -5,7 +5,7 @@
  */
 import type { Anomaly } from '../verdict.ts'
 import { ASSERTION_FAILED } from './assertion.ts'
-import { DAMAGE_HEADLINES } from './missed-write.ts'
+import { damageHeadline } from './missed-write.ts'
 
 export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
 
@@ -158,5 +158,6 @@ export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline' |
       ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? OF_FAILURES.get(anomaly) ?? `A guarantee is broken: ${anomaly}`
     )
   const { name, headline, replicas } = anomaly
-  return headline || (replicas && replicas.damage !== 'lost' && DAMAGE_HEADLINES[replicas.damage]) || headlineOf(name)
+  const { damage: kind = 'lost', wasOnlyRead } = replicas ?? {}
+  return headline || (kind === 'lost' && !wasOnlyRead ? headlineOf(name) : damageHeadline({ kind, wasOnlyRead }))
 }

@@ -16,13 +16,15 @@ type Ranked = Pick<Anomaly, 'name' | 'wasHidden' | 'replicas'>
  * last, or else a run would have another name in a suite than on its own.
  */
 export function byRank(a: Ranked, b: Ranked): number {
-  const isExtra = ({ name, wasHidden }: Ranked) => Number(wasHidden === true && name !== 'lost-write')
+  const isExtra = (each: Ranked) =>
+    Number(each.wasHidden === true && each.name !== 'lost-write' && each.replicas?.damage !== 'lost')
   // An anomaly whose damage is not known ranks with the stale ones, unless its name says that it is a loss.
   const damageOf = (each: Ranked) => WRITE_DAMAGES.indexOf(each.replicas?.damage ?? (isLoss(each) ? 'lost' : 'stale'))
   return (
     isExtra(a) - isExtra(b) ||
     severityOf(a.name) - severityOf(b.name) ||
     damageOf(a) - damageOf(b) ||
+    Number(a.replicas?.wasOnlyRead === true) - Number(b.replicas?.wasOnlyRead === true) ||
     Number(a.wasHidden === true) - Number(b.wasHidden === true)
   )
 }

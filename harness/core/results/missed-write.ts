@@ -16,11 +16,22 @@ export type WriteOnReplicas = {
 /** The worst damage comes first. */
 export const WRITE_DAMAGES: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
 
-export const DAMAGE_HEADLINES: Readonly<Record<WriteDamage, string>> = {
+const DAMAGE_HEADLINES: Readonly<Record<WriteDamage, string>> = {
   lost: 'An acknowledged write was lost',
   'replicas-differ': 'The replicas differ',
   stale: 'A client read an old value',
   missed: 'A read missed an acknowledged write',
+}
+
+export function damageHeadline({
+  kind,
+  wasOnlyRead,
+}: {
+  readonly kind: WriteDamage
+  readonly wasOnlyRead?: true | undefined
+}): string {
+  if (wasOnlyRead && kind === 'lost') return 'A write that a client had read was lost'
+  return wasOnlyRead && kind === 'missed' ? 'A read missed a write that a client had read' : DAMAGE_HEADLINES[kind]
 }
 
 export function damageOnReplicas({ replicas, having, lacking }: WriteOnReplicas): WriteDamage {

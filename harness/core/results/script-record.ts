@@ -21,7 +21,7 @@ import type { Confirmation } from './confirmation.ts'
 import type { Declared } from './declared.ts'
 import { type ExitRecord, SERVERS } from './exits.ts'
 import type { LogQuote } from './log-quote.ts'
-import { DAMAGE_HEADLINES, type WriteDamage } from './missed-write.ts'
+import type { WriteDamage } from './missed-write.ts'
 import type { StepRecord, WaitRecord } from './step-record.ts'
 import type { Totals } from './totals.ts'
 
@@ -143,11 +143,6 @@ export type AttemptDamage = {
   readonly wasOnlyRead?: true
   /** If set, a later read showed the write, and no closing read missed it. */
   readonly wasSeenLater?: true
-}
-
-export function damageHeadline({ kind, wasOnlyRead }: AttemptDamage): string {
-  if (wasOnlyRead && kind === 'lost') return 'A write that a client had read was lost'
-  return wasOnlyRead && kind === 'missed' ? 'A read missed a write that a client had read' : DAMAGE_HEADLINES[kind]
 }
 
 /** `lost-write` stands for any miss after a later commit, and `stale-read` for any other. The record's `damage` says which it was. */

@@ -56,7 +56,9 @@ export function totalsOf(record: Judged): Totals {
   const isDoubted =
     (verdict === 'unknown' && !hasOnlyFindings(results)) ||
     isIncomplete ||
-    found.some(({ name, replicas }) => UNEXPLAINED.includes(name) || replicas?.damage === 'replicas-differ')
+    found.some(({ name, replicas }) => UNEXPLAINED.includes(name) || replicas?.damage === 'replicas-differ') ||
+    // Checkers of registers count only the losses of acknowledged writes.
+    found.some((each) => each.replicas?.damage === 'lost' && !proves(each, 'lost'))
   const countOf = (damage: keyof typeof PROOFS, isComplete = true): Count | undefined => {
     // A checker without a verdict has proved no loss, whatever it counted.
     const count = damage === 'lost' && counted.lost && result?.verdict === 'unknown' ? 0 : counted[damage]

@@ -1,11 +1,10 @@
 /** Says what became of the writes that reads have missed, from the answers that each member gave while it led. */
+import type { History } from '../../core/history/history.ts'
 import { listed } from '../../core/listed.ts'
-import { damageOnReplicas, type WriteDamage } from '../../core/results/missed-write.ts'
+import { damageOnReplicas, WRITE_DAMAGES, type WriteDamage } from '../../core/results/missed-write.ts'
 import { type AttemptDamage, CLOSING_READS, type ScriptRecord } from '../../core/results/script-record.ts'
 import type { ClosingReads } from './closing-reads.ts'
-import { missedBy, type RegisterCall } from './register-calls.ts'
-
-const WORST_FIRST: readonly WriteDamage[] = ['lost', 'replicas-differ', 'missed', 'stale']
+import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 
 /** `isOnReplica` is set if the closing reads speak against a loss. */
 export type DamagedKey = { readonly key: string; readonly damage: AttemptDamage; readonly isOnReplica: boolean }
@@ -13,7 +12,7 @@ export type DamagedKey = { readonly key: string; readonly damage: AttemptDamage;
 /** A write that was missed and never seen again may be lost. One that came back says less than a read that is proved stale. */
 export function byGravity(a: AttemptDamage, b: AttemptDamage): number {
   const rank = ({ kind, wasSeenLater }: AttemptDamage) =>
-    kind === 'missed' && wasSeenLater ? WORST_FIRST.length : WORST_FIRST.indexOf(kind)
+    kind === 'missed' && wasSeenLater ? WRITE_DAMAGES.length : WRITE_DAMAGES.indexOf(kind)
   return rank(a) - rank(b)
 }
 
@@ -78,6 +77,7 @@ function answersText(reads: readonly RegisterCall[]): string {
 export function damageOfAttempt(
   keys: readonly DamagedKey[],
   { results, facts, violations = [] }: Pick<ScriptRecord, 'results' | 'facts' | 'violations'>,
+  history: History,
 ): AttemptDamage | undefined {
   const anomalies = results.flatMap(({ checker, anomalies }) => (checker === CLOSING_READS ? [] : anomalies))
   const isKept = (key?: string) => keys.some((each) => each.key === key && each.isOnReplica)
@@ -91,5 +91,17 @@ export function damageOfAttempt(
   if (worst && !(open && worst.wasSeenLater)) return worst
   const witness =
     open ?? facts.find(({ symptom }) => symptom === 'stale') ?? anomalies.find(({ name }) => name === 'stale-read')
-  return witness && { kind: 'missed', sentence: witness.sentence }
+  if (witness === undefined) return undefined
+  const ops = 'ops' in witness ? witness.ops : witness.proofs.flatMap((proof) => ('op' in proof ? proof.op : []))
+  return { kind: 'missed', sentence: witness.sentence, ...(missOnlyReads(ops, history) && { wasOnlyRead: true }) }
+}
+
+/** Returns true if these ops miss what a client had read, but no acknowledged write. */
+function missOnlyReads(ops: readonly number[], history: History): boolean {
+  const missed = [...registerCalls(history.ops()).values()].flatMap((calls) =>
+    calls
+      .filter(({ index, end }) => ops.includes(index) || ops.includes(end))
+      .flatMap((call) => missedBy(call, calls) ?? []),
+  )
+  return missed.length > 0 && missed.every(({ f }) => f === 'read')
 }

@@ -94,7 +94,9 @@ export function judgeAttempt(judged: FinishedAttempt): Judgement {
   const silent = monitors.filter(({ verdict }) => verdict !== 'invalid')
   const violations = isFromOutside(judged) && verdict === 'invalid' ? violationsOf({ facts, results }) : undefined
   const damage =
-    violations && (details.closing?.damage ?? damageOfAttempt(closing?.damaged ?? [], { facts, results, violations }))
+    violations &&
+    (details.closing?.damage ??
+      damageOfAttempt(closing?.damaged ?? [], { facts, results, violations }, evidence.history))
   results.push(...unnamedLoss(details.closing?.damage, { facts, results }))
   const found = { ...(violations && { violations }), ...(damage && { damage }) }
   const totals = attemptTotals({ verdict, results, ...found }, evidence, checks.facts.schema, details.closing)

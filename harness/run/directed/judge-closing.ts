@@ -9,11 +9,11 @@ import { isClientOp, isFaultOp } from '../../core/history/op.ts'
 import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import type { Recheck } from '../../core/results/confirmation.ts'
 import { brokenIn } from '../../core/results/expectation.ts'
+import { damageHeadline } from '../../core/results/missed-write.ts'
 import {
   type AttemptDamage,
   type AttemptSpec,
   CLOSING_READS,
-  damageHeadline,
   isMissExcused,
   isStallName,
   type ScriptRecord,

@@ -31,11 +31,16 @@ export class ReplicaAnswers {
     this.#hasOrder = hasLists || whole.columns.functions.includes(TRANSACTION)
   }
 
+  /** Returns the node in whose turn the op at this index lies, if any. */
+  leaderAt(call: number): string | undefined {
+    return this.#marks.findLast(({ index }) => index < call)?.value.leader
+  }
+
   /** Returns the last of these reads from each replica, in the order in which they began. */
   lastOfEach(reads: readonly KeyAccess[]): readonly KeyAccess[] {
     const last = new Map<string | undefined, KeyAccess>()
     for (const read of reads) {
-      const node = this.#marks.findLast(({ index }) => index < read.call)?.value.leader ?? read.node
+      const node = this.leaderAt(read.call) ?? read.node
       last.set(node, { ...read, node })
     }
     return [...last.values()].sort((a, b) => a.call - b.call)

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import { damageHeadline } from '../../../../harness/core/results/missed-write.ts'
+import { damageOfAttempt } from '../../../../harness/run/directed/attempt-damage.ts'
 import { judgeClosing, withoutStaleness } from '../../../../harness/run/directed/judge-closing.ts'
 
 const NODES = ['n1', 'n2', 'n3']
@@ -65,4 +67,23 @@ it('a write that every replica lacks is not called lost if a restart brings back
   const ops = opsOf(calls).map((op) => (op.index === 3 ? { ...op, type: 'info' } : op))
   const closing = { reads: [4, 6, 8], readsAfterRestart: [10, 12, 14] }
   expect(judgeClosing(closing, { ops: () => ops }, NODES).damaged[0].damage.kind).toBe('missed')
+})
+
+it.each([
+  ['ok', 'A read missed an acknowledged write'],
+  ['info', 'A read missed a write that a client had read'],
+])('an overwritten write that ended as %s and was missed has the headline "%s"', (type, headline) => {
+  const calls = [
+    ['write', 'n1', 7],
+    ['read', 'n1', 7],
+    ['read', 'n2', null],
+    ['write', 'n1', 8],
+    ['read', 'n2', 8],
+  ]
+  const history = { ops: () => opsOf(calls).map((op) => (op.index === 1 ? { ...op, type } : op)) }
+  const anomalies = [{ name: 'stale-read', sentence: 'n2 lacks it', ops: [2, 3, 4, 5], key: 'k' }]
+  const ofChecker = { facts: [], results: [{ checker: 'linearizability', anomalies }] }
+  const ofFact = { facts: [{ ...LOST, symptom: 'stale', proofs: [{ op: 4 }] }], results: [] }
+  for (const found of [ofChecker, ofFact])
+    expect(damageHeadline(damageOfAttempt([], { ...found, violations: ['stale-read'] }, history))).toBe(headline)
 })

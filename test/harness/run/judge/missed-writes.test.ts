@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../../checkers/compose.ts'
 import { because } from '../../../../harness/core/doubts/doubt.ts'
-import { beforeEpilogue } from '../../../../harness/core/history/before-closing.ts'
+import { beforeEpilogue, shownHistory } from '../../../../harness/core/history/before-closing.ts'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
 import { expectableIn } from '../../../../harness/core/results/expectation.ts'
 import { totalsOf } from '../../../../harness/core/results/totals.ts'
@@ -16,11 +16,14 @@ import { indexRow } from '../../../../reports/index-row.ts'
 import { junitReport } from '../../../../reports/junit.ts'
 import { recordOf } from '../../../support/sample-run.ts'
 
+/** The checker set-full knows a set's operations by these names. */
+const LIST_FUNCTIONS = { r: 'read-list', add: 'append' }
+
 /**
  * Builds a history of one operation a second. A step is `final`, `turn n2`, or an operation such as `n1 w 5`, `n1 r 5`, `n1 w 5 ?` with an
  * unknown outcome, `n1 w 5@7` with a revision, or `n1 w b/5` on another key. A read of a set lists its elements, as in `n1 r [1,2]`.
  */
-function historyOf(steps) {
+function historyOf(steps, asLists) {
   const builder = new HistoryBuilder()
   const add = (op) => builder.add({ index: builder.length, time: builder.length * 5e8, ...op })
   const mark = (value) => add({ process: 'nemesis', type: 'info', f: 'phase', value })
@@ -33,26 +36,28 @@ function historyOf(steps) {
     }
     const [, key = 'a', json, revision] = /^(?:(\w)\/)?([^@]+)@?(\d+)?$/.exec(text)
     const value = JSON.parse(json)
-    const op = { process, node, key, f: { w: 'write', r: 'read', add: 'add' }[verb] }
+    const op = { process, node, key, f: (asLists ? LIST_FUNCTIONS : { w: 'write', r: 'read', add: 'add' })[verb] }
+    const answer = revision || op.f === 'read-list' ? [Number(revision ?? 0), value] : value
     add({ ...op, type: 'invoke', value: verb === 'r' ? null : value })
-    add({ ...op, type: isUnknown ? 'info' : 'ok', value: revision ? [Number(revision), value] : value })
+    add({ ...op, type: isUnknown ? 'info' : 'ok', value: answer })
   }
   return builder.finish()
 }
 
 /** The checkers see the history up to the epilogue, as they do if it already shows a violation. */
-function judged(steps, { hasWaited = true, more = [] } = {}) {
-  const whole = historyOf(steps)
+function judged(steps, { hasWaited = true, more = [], checkers = ['linearizability', 'acknowledged-writes'] } = {}) {
+  const whole = historyOf(steps, checkers.includes('set-full'))
   const history = beforeEpilogue(whole)
   const model = steps.includes('@') ? 'versioned-register' : steps.includes('add') ? 'set' : 'cas-register'
-  const facts = { schema: {}, model, requestedFaults: [], expectsFinalPhase: true }
-  const checked = [...compose(['linearizability', 'acknowledged-writes'], history, facts), ...more]
+  const facts = { schema: { append: {}, 'read-list': {} }, model, requestedFaults: [], expectsFinalPhase: true }
+  const checked = [...compose(checkers, history, facts), ...more]
   const base = recordOf({ history })
   const scenario = { ...base.scenario, nodes: 3 }
   const closing = hasWaited ? { patienceMs: 1, ops: 0, served: { fromNs: 0, toNs: 0 } } : undefined
-  const results = withNamedDamage({ scenario, results: checked, closing }, whole)
+  const name = (results = checked) => withNamedDamage({ scenario, results, closing }, whole)
+  const results = name()
   const record = { ...base, scenario, results, verdict: 'invalid' }
-  return { record, history, ...diagnosisOf(record, history) }
+  return { record, history, name, ...diagnosisOf(record, shownHistory(whole, results)) }
 }
 
 const WRITES = 'n1 w 1; n1 w 2'
@@ -120,6 +125,112 @@ describe('a write that a read missed', () => {
     expect(isKnown(lead.anomaly, { 'stale-read': 'known' })).toBe(false)
     expect(isKnown({ name: 'lost-write', restates: 'stale-read' }, { 'stale-read': 'known' })).toBe(false)
   })
+})
+
+const anomaliesOf = ({ record }) => record.results.flatMap(({ anomalies }) => anomalies)
+const isOnlyStale = (result) => anomaliesOf(result).every((each) => isKnown(each, { 'stale-read': 'known' }))
+const everywhere = (value) => `${finals(value, value, value)}; ${turns(value, value, value)}`
+const AS_SET = { checkers: ['set-full'] }
+const READ_AND_LOST = 'A write that a client had read was lost'
+
+describe('a loss behind a stale read', () => {
+  const behind = (...values) => `${WRITES}; n2 r 1; n1 w 3; ${finals(3, 3, 3)}; ${turns(...values)}`
+  const otherKey = `${WRITES}; n2 r 1; n1 w b/7; ${finals(2, 2, 2)}; ${turns('b/null', 'b/null', 'b/null')}`
+  const ofSet = `n1 add 1; n2 r []; n1 add 2; ${finals('[1,2]', '[1,2]', '[1,2]')}; ${turns('[1]', '[1]', '[1]')}`
+
+  it.each([
+    ['only the turns show it', behind(2, 2, 2), 'lost-write', {}],
+    ['it is on another key', otherKey, 'lost-write', {}],
+    ['it is an element of a set', ofSet, 'lost-element', AS_SET],
+    [
+      'a write of unknown outcome was read before',
+      `n1 w 1; n1 w 5 ?; n1 r 5; n1 w 2; ${everywhere(5)}`,
+      'lost-write',
+      {},
+    ],
+  ])('names the run if %s', (_, steps, name, options) => {
+    const result = judged(steps, options)
+    expect(result.lead.anomaly).toMatchObject({ name, replicas: { damage: 'lost' } })
+    expect([totalsOf(result.record).lost.count, isOnlyStale(result)]).toEqual([1, false])
+    expect(result.name(result.record.results)).toEqual(result.record.results)
+  })
+
+  it('names the run if the element that the checker took for lost came back', () => {
+    const steps = `n1 add 1; n1 add 2; n1 add 3; ${finals('[1]', '[1]', '[1]')}; ${turns('[1,2]', '[1,2]', '[1,2]')}`
+    expect(judged(steps).headline).toBe(LOST)
+  })
+
+  it('says whose turn showed it', () => {
+    expect(judged(behind(2, 2, 2)).lead.anomaly.cause).toContain('ordeal had made n1 the leader')
+  })
+
+  it.each([
+    ['one replica has the write', behind(2, 3, 2), {}],
+    ['one replica had no turn', behind(2, 2), {}],
+    ['the run did not wait for the replicas', behind(2, 2, 2), { hasWaited: false }],
+    ['the write of unknown outcome was not read before', `${WRITES}; n2 r 1; n1 w 5 ?; n1 w 3; ${everywhere(5)}`, {}],
+    [
+      'two writes wrote the value that was read',
+      `${WRITES}; n2 r 1; n1 w 5 ?; n1 w 5 ?; n1 r 5; n1 w 3; ${everywhere(5)}`,
+      {},
+    ],
+    ['nobody read the write of unknown outcome', `${WRITES}; n2 r 1; n1 w 3 ?; ${everywhere(2)}`, {}],
+  ])('is not proved if %s', (_, steps, options) => {
+    expect(isOnlyStale(judged(steps, options))).toBe(true)
+  })
+})
+
+describe('a write that was only read', () => {
+  it.each([
+    ['with revisions', `n1 w 1@1; n1 w 2 ?; n2 r 2@2; ${everywhere('1@1')}`],
+    ['without revisions', `n1 w 1; n1 w 2 ?; n2 r 2; ${everywhere(1)}`],
+    ['behind a stale read', `${WRITES}; n2 r 1; n1 w 3 ?; n2 r 3; ${everywhere(2)}`],
+  ])('is lost if no replica has it, %s', (_, steps) => {
+    const result = judged(steps)
+    expect([result.headline, result.lead.anomaly.name]).toEqual([READ_AND_LOST, 'vanished-effect'])
+    expect([isOnlyStale(result), totalsOf(result.record).lost?.isExact === true]).toEqual([false, false])
+  })
+
+  it('does not hide the loss of an acknowledged write', () => {
+    const steps = `n1 add 1 ?; n2 r [1]; n1 add 2; ${finals('[2]', '[2]', '[2]')}; ${turns('[]', '[]', '[]')}`
+    expect(judged(steps, AS_SET).lead.anomaly.sentence).toContain('the write of 2 was acknowledged')
+  })
+
+  it('is not called acknowledged if it was overwritten', () => {
+    const { headline } = judged(`n1 w 1; n1 w 2 ?; n2 r 2; n3 r 1; n1 w 3; ${everywhere(3)}`)
+    expect(headline).toBe('A read missed a write that a client had read')
+  })
+
+  it('is not said to have stayed away if a later leader shows it', () => {
+    const steps = `n1 add 1; n1 add 2 ?; n1 r [1,2]; ${finals('[1]', '[1]', '[1]')}; ${turns('[1,2]', '[1]', '[1]')}`
+    const { headline, what } = judged(steps, AS_SET)
+    expect(headline).toBe(DIFFER)
+    expect(what).toMatch(
+      /^Key 'a': a read had returned 2 by 2.500 s, but a read that began at 5.500 s on n3 did not show it\./,
+    )
+  })
+})
+
+it('naming the damage searches the last answers no more often if more elements are missing', () => {
+  const searchesFor = (length) => {
+    const all = Array.from({ length }, (_, at) => at + 1)
+    const [half, whole] = [all.slice(0, length / 2), all].map((each) => JSON.stringify(each))
+    const adds = all.map((each) => `n1 add ${each}`).join('; ')
+    const { name } = judged(`${adds}; ${finals(half, half, half)}; ${turns(half, whole, whole)}`, AS_SET)
+    const { includes } = Array.prototype
+    let searches = 0
+    Array.prototype.includes = function (...sought) {
+      if (this.length >= length / 2) searches++
+      return includes.apply(this, sought)
+    }
+    try {
+      name()
+    } finally {
+      Array.prototype.includes = includes
+    }
+    return searches
+  }
+  expect(searchesFor(200)).toBeLessThanOrEqual(searchesFor(100))
 })
 
 describe('a run whose replicas differ', () => {
