@@ -16,7 +16,7 @@ type Quoting = RunRecord | Pick<Judged, 'results' | 'quotes'>
 /** These follow from a system that has stopped working, or from a run that had to end early. Their remedies would then mislead. */
 const CONSEQUENCES: readonly DoubtCode[] = ['no-success', 'too-few-operations', 'no-final-read', 'fault-missing']
 
-/** An exit comes first, since it is the likely cause of the others. */
+/** An exit comes first, since the others may follow from it. */
 export function findingsIn(record: Parameters<typeof doubtsOf>[0]): readonly Doubt[] {
   const isExit = ({ code }: Doubt): number => Number(code === 'unexpected-exit')
   return doubtsOf(record)

@@ -7,7 +7,7 @@ import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
 import { familyIn } from '../suspects/fault-steps.ts'
 
-export function isLoss(anomaly: string): boolean {
+export function isOfLostData(anomaly: string): boolean {
   return severityOf(anomaly) <= severityOf('lost-element')
 }
 
@@ -44,7 +44,7 @@ function mayHaveSynced(record: RunRecord, { startNs = 0 }: FaultView, hit: reado
 /** Nobody could ask a node that stayed down, so what seems lost may still be on its disk. */
 export function downSentences({ disks }: RunRecord, anomaly: string): readonly string[] {
   const nodes = disks?.down.map(({ node }) => node) ?? []
-  if (nodes.length === 0 || !isLoss(anomaly)) return []
+  if (nodes.length === 0 || !isOfLostData(anomaly)) return []
   const [them, their] = nodes.length === 1 ? ['it', 'its disk still has'] : ['them', 'their disks still have']
   return [`${listed(nodes)} stayed down, so clients cannot get the data from ${them}, even if ${their} it.`]
 }

@@ -5,7 +5,7 @@ import type { CopyChange } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { OperationView } from '../operation-view.ts'
-import { isLoss } from '../suspects/dropped-data.ts'
+import { isOfLostData } from '../suspects/dropped-data.ts'
 import type { FindingPeriod } from '../suspects/suspect-faults.ts'
 
 /** Returns the moment at which the simulator's trace shows a node going wrong. */
@@ -28,7 +28,7 @@ export function periodOfAnomaly(
     return { fromNs: timeNs < durationNs ? Math.min(sinceNs, timeNs) : 0, toNs: timeNs }
   }
   // A write that is its own witness may have been lost at any later time.
-  const isOpen = isLoss(name) && witness.length === 1
+  const isOpen = isOfLostData(name) && witness.length === 1
   return {
     fromNs: Math.min(sinceNs, ...witness.map(({ startNs }) => startNs)),
     toNs: isOpen ? durationNs : Math.max(...witness.map(({ startNs, endNs }) => endNs ?? startNs)),
@@ -38,14 +38,21 @@ export function periodOfAnomaly(
 
 /** Returns the period of a finding that leaves the verdict unknown, such as an exit or a system that did not recover. */
 export function periodOfDoubt(
-  { exits, crashes, service, durationNs }: RunRecord,
+  record: RunRecord,
   { code, name }: Pick<Doubt, 'name'> & { readonly code: string },
 ): FindingPeriod {
+  const { exits, crashes, service, durationNs } = record
   const exit = code === 'unexpected-exit' ? exits?.find(({ excuse }) => excuse === undefined) : undefined
   const { timeNs, node = '' } = exit ?? crashes?.found.find((crash) => crash.name === name)?.first ?? {}
   if (timeNs !== undefined) return { fromNs: timeNs, toNs: timeNs, nodes: [node] }
-  const unended = service?.outages.filter(({ mostNs }) => mostNs === undefined).map(({ fromNs }) => fromNs) ?? []
-  return { fromNs: unended.length === 0 ? 0 : Math.min(...unended), toNs: durationNs }
+  const unended = (service?.outages ?? [])
+    .filter(({ mostNs }) => mostNs === undefined)
+    .sort((a, b) => a.fromNs - b.fromNs)
+  const stoppedNs = unended.find((outage) => outage.node === undefined)?.fromNs ?? durationNs
+  const stop = { fromNs: stoppedNs, toNs: stoppedNs }
+  // A cluster that stopped for good before the first fault needed none. Otherwise any later fault may have kept it down.
+  if (code === 'not-recovered' && isBeforeFaults(record, stop)) return stop
+  return { fromNs: unended[0]?.fromNs ?? 0, toNs: durationNs }
 }
 
 /** Returns true if the run has faults, but the finding had shown before the first one began. */

@@ -88,6 +88,16 @@ describe('the result of a system that did not recover', () => {
     expect(htmlReport(record, HISTORY)).toContain(sentence)
   })
 
+  it.each([
+    [5, 'This happened before the first fault.'],
+    [15, 'No cause is known, only what came before. n1 was killed at 20.000 s. 1 earlier fault had ended by 11.000 s.'],
+  ])('names the faults only if one preceded its outage, which began at %i s', (at, why) => {
+    const results = [{ ...stuck(VALID).results[0], doubts: [because('not-recovered', 'no write succeeded')] }]
+    const outages = [{ of: 'write', fromNs: at * 1e9, toNs: 100e9, leastNs: 80e9, requests: 9, ops: [0, 1] }]
+    const text = terminal(stuck(recordOf(['pause', 10], ['kill', 20]), { results, service: { outages } }))
+    expect(/ why (.*?) next /.exec(text)[1]).toBe(why)
+  })
+
   it('names no fault that came after an exit', () => {
     const exited = [{ ...stuck(VALID).results[0], doubts: [because('unexpected-exit', 'n2 exited')] }]
     const record = stuck(recordOf(['pause', 10], ['kill', 20]), {

@@ -47,7 +47,7 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   // A node that does not forward requests can be asked whether it leads, which saves the wait.
   const limitMs = 4 * electionMs + 40 * delayMs + 3_000
   if (!(yield* arrives(voter, NEW, limitMs, { delayMs, unlessLeading: !isForwarding })))
-    throw outOfReach(`${old} did not copy its old entry, probably because a no-op of ${rival} had reached ${voter}`)
+    throw outOfReach(`${old} did not copy its old entry, as happens if a no-op of ${rival} reaches ${voter}`)
   // Only the voter's reply may still pass.
   yield* steps.cut({ ...steps.onlyLinks(store.members, []), [old]: [rival] })
   yield* steps.sleep(delayMs + ASK_MS)
@@ -113,7 +113,7 @@ function* overwrite(store: Store, { rival, voter }: Setup): Step<void> {
   yield* store.link(rest)
   yield* store.commit(rest)
   if ((yield* store.get(FACT, rest)) === NEW)
-    throw outOfReach(`the write was not overwritten, probably because a no-op committed it`)
+    throw outOfReach(`the write was not overwritten, as happens if a no-op commits it`)
   store.mark([voter], 'dropped')
   store.show('write')
   yield* store.say(`${voter} restarts, and elects ${rival} again, which overwrites the write.`)

@@ -29,11 +29,9 @@ const DELAYED_OUTAGE_MS = 5_000
 /** An election may end just before the first write by chance, but hardly this often. */
 const REVIVALS_MIN = 3
 const NO_NO_OP =
-  'Reads often failed until ordeal sent a write. Probably a new leader serves no read until a client writes, ' +
-  'because it appends no entry of its own (Raft paper, section 8), or the client takes a missing key for an error.'
-const WRITES_FIRST =
-  'Reads failed until a write succeeded, so later waits began with writes. Either an election ended just then, or a new leader ' +
-  'serves no read until a client writes, because it appends no entry of its own (Raft paper, section 8).'
+  'Reads often failed until ordeal sent a write. Check that a new leader appends an entry of its own (Raft paper, section 8), ' +
+  'and that the client takes no missing key for an error.'
+const WRITES_FIRST = 'Reads failed until a write succeeded, so later waits began with writes.'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
 export const EVENTS_PER_SECOND_MAX = 5_000
