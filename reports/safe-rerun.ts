@@ -1,4 +1,5 @@
 /** Builds the command that repeats a run with the safe values of the settings that its result blames. */
+import { defaultsOf } from '../harness/contracts/declared-by.ts'
 import { impliedBy } from '../harness/contracts/settings-in-force.ts'
 import type { System } from '../harness/contracts/system.ts'
 import { assignmentsOf, partOf } from '../harness/core/configuration.ts'
@@ -55,7 +56,8 @@ function refuses(system: System, scenario: Scenario, set: Scenario['settings']):
   const implied = impliedBy(system.configuration?.aliases ?? [], set).flatMap(({ alias, value }) =>
     value === undefined ? [] : [[alias.setting, value]],
   )
-  const settings = { ...scenario.settings, ...set, ...Object.fromEntries(implied) }
+  // The record of an earlier release lacks the settings that came later.
+  const settings = { ...defaultsOf({ system }), ...scenario.settings, ...set, ...Object.fromEntries(implied) }
   const functions = Object.keys(WORKLOADS.find(({ name }) => name === scenario.workload)?.schema ?? {})
   return system.refuses?.({ ...scenario, nodes: serverCount(scenario), settings, functions }) !== undefined
 }

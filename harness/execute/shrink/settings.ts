@@ -22,7 +22,7 @@ export function givenSettings(run: PreparedRun): readonly string[] {
   return assignmentsOf(only(settings, (name, value) => isGiven(name) && ![defaults[name], usual[name]].includes(value)))
 }
 
-/** Returns the run with only these of the settings that the `original` was given. Throws UsageError if the run is impossible or less safe without the others. */
+/** Returns the run with only these of the settings that the `original` was given. Throws UsageError if it is then impossible or less safe. */
 export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: readonly string[]): PreparedRun {
   const removed = givenSettings(original).filter((each) => !kept.includes(each))
   if (removed.length === 0) return run

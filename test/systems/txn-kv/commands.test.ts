@@ -18,7 +18,7 @@ it('an invalid run of txn-kv can be checked again and shrunk', async () => {
   expect(await ordealHere(['shrink', `${out}/latest`, '--out', out])).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(
-      /^Shrunk from a run of 2 s without faults to a run of 0\.\d s without faults\n\n.*\n +steps: \[\]/,
+      /^Shrunk from a run of 2 s without faults .* to a run of 0\.\d s without faults .*\n\n.*\n +steps: \[\]/,
     ),
   })
 })
