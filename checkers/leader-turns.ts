@@ -10,10 +10,8 @@ import type { History } from '../harness/core/history/history.ts'
 import { valuesReadBy } from '../harness/core/history/keys-of-op.ts'
 import { isClientOp, TRANSACTION } from '../harness/core/history/op.ts'
 import { outageKindOf } from '../harness/core/outages/requests.ts'
+import { shownInTurn, turnText } from '../harness/core/results/shown-in-turn.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
-
-/** A report may say that no fault acted, which holds only with this remark. */
-const NO_FAULTS = 'The cuts that elected it count as no faults.'
 
 /** The `history` ends with the reads that began at the index `start`, after `leader` had been made to lead. */
 export type LeaderTurn = { readonly leader: string; readonly start: number; readonly history: History }
@@ -55,12 +53,4 @@ export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn):
     ...result,
     ...doubting(...doubts.map((each) => ({ ...each, sentence: `${turnText(leader)}, ${each.sentence}` }))),
   }
-}
-
-export function shownInTurn(anomaly: Anomaly, leader: string): Anomaly {
-  return { ...anomaly, cause: `This showed ${turnText(leader)}. ${NO_FAULTS} ${anomaly.cause ?? ''}`.trim() }
-}
-
-function turnText(leader: string): string {
-  return `after ordeal had made ${leader} the leader at the end of the run, to read its own replica`
 }

@@ -72,6 +72,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/core/entry-points.ts',
       'harness/plugins/import-plugin.ts',
+      'harness/scenario/syntax.ts',
       'checkers/porcupine-ts/workers/check-in-workers.ts',
       'systems/eventbridge/image/',
     ],

@@ -43,6 +43,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'reports/': [CORE, 'checkers/*'],
   'reports/*': [...BASE, 'reports/', 'harness/workloads/*', 'systems/*', 'checkers/*', 'node:'],
   'reports/diagnosis/': [...BASE, 'reports/', 'checkers/*', 'nemesis/*', 'systems/raft-kv/'],
+  'reports/suspects/': [...BASE, 'reports/', 'nemesis/*'],
   'reports/html/': [
     CORE,
     'reports/',

@@ -2,13 +2,14 @@
  * A checker judges the history up to the first answers that break its guarantee. This file then names the damage from all stored answers,
  * including those of the closing phase and of the leaders' turns. It never changes a verdict.
  */
-import { shownInTurn } from '../../../checkers/leader-turns.ts'
+
 import { beforeClosing } from '../../core/history/before-closing.ts'
 import type { History } from '../../core/history/history.ts'
 import type { KeyAccess } from '../../core/history/key-accesses.ts'
 import { CLOSING_CHECKER } from '../../core/results/closing.ts'
 import { damageOnReplicas, isLoss, type WriteDamage } from '../../core/results/missed-write.ts'
 import type { RunRecord } from '../../core/results/record.ts'
+import { shownInTurn } from '../../core/results/shown-in-turn.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Anomaly, CheckResult } from '../../core/verdict.ts'
 import { type KeyWrite, KeyWrites } from './key-writes.ts'
