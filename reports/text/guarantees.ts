@@ -7,8 +7,13 @@ import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
 import { ASSERTION_FAILED, ASSERTIONS, areOnlyAssertions } from '../../harness/core/results/assertion.ts'
 import { SERVERS } from '../../harness/core/results/exits.ts'
-import { type AttemptSpec, CLOSING_READS, STALLED } from '../../harness/core/results/script-record.ts'
-import type { Verdict } from '../../harness/core/verdict.ts'
+import {
+  type AttemptSpec,
+  CLOSING_READS,
+  type ScriptRecord,
+  STALLED,
+} from '../../harness/core/results/script-record.ts'
+import type { Anomaly, Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
 import { findingLines, leadFinding } from '../doubt-sentences.ts'
 import {
@@ -145,6 +150,14 @@ export function formText(
   return `${lines.join('\n')}\n`
 }
 
+/** An anomaly keeps its name for `expect` and `known`, so the label adds what the replicas showed if that is something else. */
+function anomalyLabel({ name, headline }: Anomaly, checker: string, { damage }: ScriptRecord): string {
+  if (checker === CLOSING_READS && headline) return `${name} (${headline.toLowerCase()})`
+  return name === 'stale-read' && damage !== undefined && damage.kind !== 'stale'
+    ? `${name} (a read missed a write)`
+    : name
+}
+
 /** Names the servers that exited or stayed behind, and quotes their last lines. `headline` has been printed already. */
 function serverLines(shown: KeptTry | undefined, headline?: Doubt): readonly string[] {
   const lines = shown === undefined ? [] : findingLines(shown.record, LOG_LINES.short, headline)
@@ -196,8 +209,7 @@ function attemptLines(
       `  ${symbol} ${source}, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
       // Show only a monitor's first anomaly, because it reports the same defect again at each later log entry.
       ...(isMonitor ? anomalies.slice(0, 1) : anomalies).map(
-        ({ name, headline, sentence }) =>
-          `      ${name}${checker === CLOSING_READS && headline ? ` (${headline.toLowerCase()})` : ''}: ${visibleLine(sentence)}`,
+        (anomaly) => `      ${anomalyLabel(anomaly, checker, record)}: ${visibleLine(anomaly.sentence)}`,
       ),
     ]
   })
