@@ -27,7 +27,8 @@ export const EVENTUALLY_ANOMALIES: DeclaredAnomalies = {
     ],
   },
   'vanished-effect': {
-    meaning: 'a read lacks an effect that the same node had shown before',
+    meaning:
+      'a read lacks an effect that its node had shown before, or every replica lacks a write that a client had read',
     samples: [{ facts: facts(), invalid: [add(1), read(1), read()], valid: [add(1), read(), read(1), ...settles(1)] }],
   },
   'refused-effect': {

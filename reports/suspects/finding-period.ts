@@ -1,5 +1,6 @@
 /** Says when a finding showed. If nothing says when, it may have been at any time. */
 import type { Doubt } from '../../harness/core/doubts/doubt.ts'
+import { HELD_NS } from '../../harness/core/outages/requests.ts'
 import { rivalClaims } from '../../harness/core/raft/terms.ts'
 import type { CopyChange } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -48,7 +49,9 @@ export function periodOfDoubt(
   const unended = (service?.outages ?? [])
     .filter(({ mostNs }) => mostNs === undefined)
     .sort((a, b) => a.fromNs - b.fromNs)
-  const stoppedNs = unended.find((outage) => outage.node === undefined)?.fromNs ?? durationNs
+  const ofCluster = unended.find((outage) => (outage.node ?? outage.key) === undefined)
+  // An outage begins when its first request is sent, and a fault may catch that request in flight.
+  const stoppedNs = (ofCluster?.fromNs ?? durationNs) + HELD_NS
   const stop = { fromNs: stoppedNs, toNs: stoppedNs }
   // A cluster that stopped for good before the first fault needed none. Otherwise any later fault may have kept it down.
   if (code === 'not-recovered' && isBeforeFaults(record, stop)) return stop

@@ -90,8 +90,12 @@ describe('the result of a system that did not recover', () => {
 
   it.each([
     [5, 'This happened before the first fault.'],
+    [
+      9.99,
+      'No cause is known, only what came before. n1 was paused from 10.000 s to 11.000 s. n1 was killed at 20.000 s.',
+    ],
     [15, 'No cause is known, only what came before. n1 was killed at 20.000 s. 1 earlier fault had ended by 11.000 s.'],
-  ])('names the faults only if one preceded its outage, which began at %i s', (at, why) => {
+  ])('names the faults only if one preceded its outage, which began at %f s', (at, why) => {
     const results = [{ ...stuck(VALID).results[0], doubts: [because('not-recovered', 'no write succeeded')] }]
     const outages = [{ of: 'write', fromNs: at * 1e9, toNs: 100e9, leastNs: 80e9, requests: 9, ops: [0, 1] }]
     const text = terminal(stuck(recordOf(['pause', 10], ['kill', 20]), { results, service: { outages } }))

@@ -28,7 +28,8 @@ export type Grouped<Broken> = Broken & { readonly group?: string }
 
 /** A plugin's anomaly belongs to the group of the damage that it declares. */
 export function groupedAnomaly(anomaly: Anomaly, result: CheckResult): Grouped<Anomaly> {
-  if (anomaly.damage === 'lost' || showsLoss(anomaly, result)) return { ...anomaly, group: ANY_LOSS }
+  const isLost = anomaly.damage === 'lost' || anomaly.replicas?.damage === 'lost'
+  if (isLost || showsLoss(anomaly, result)) return { ...anomaly, group: ANY_LOSS }
   return anomaly.damage === 'duplicated' ? { ...anomaly, group: ANY_DUPLICATE } : anomaly
 }
 

@@ -139,7 +139,7 @@ export const TERM_VIOLATIONS = ['two-leaders', 'term-went-back'] as const
 export type AttemptDamage = {
   readonly kind: WriteDamage
   readonly sentence: string
-  /** If set, the write was due because a client had read it. It may never have been acknowledged. */
+  /** If set, the write had to be visible because a client had read it. It may never have been acknowledged. */
   readonly wasOnlyRead?: true
   /** If set, a later read showed the write, and no closing read missed it. */
   readonly wasSeenLater?: true

@@ -88,7 +88,7 @@ class Search {
   #rate = RELIABLE
   #isRateKnown = false
   /** One hit is enough to remove a part, until fresh tries have refuted such a step. */
-  #isBold = true
+  #acceptsOneHit = true
   /** A shorter plan is worth less than the counts, so it is tried only while there is time to count again. */
   #isNarrowing = false
   #isCutShort = false
@@ -105,7 +105,7 @@ class Search {
     const best = () => this.#best() as Timeline
     const { isExact } = this.#parts
     while (await this.#begin()) {
-      await removeParts({ best, attempt: (candidates) => this.#attempt(candidates, this.#isBold) })
+      await removeParts({ best, attempt: (candidates) => this.#attempt(candidates, this.#acceptsOneHit) })
       await this.#count()
       if (!(await this.#confirm())) continue
       const before = best()
@@ -123,10 +123,10 @@ class Search {
   async #begin(): Promise<boolean> {
     if (this.#accepted.length > 0) return true
     const guessed = this.#original.lines ? [] : guesses({ ...this.#original, isByRole: this.#hasRoles })
-    if (await this.#attempt([...guessed, this.#portable], this.#isBold)) return true
+    if (await this.#attempt([...guessed, this.#portable], this.#acceptsOneHit)) return true
     if (!this.#isRateKnown) await this.#measureOriginal(1)
     // A guess may have missed by chance, and the lower rate now gives it more tries.
-    if (this.#measured !== undefined) await this.#attempt([...guessed, this.#portable], this.#isBold)
+    if (this.#measured !== undefined) await this.#attempt([...guessed, this.#portable], this.#acceptsOneHit)
     return this.#best() !== undefined
   }
 
@@ -146,15 +146,15 @@ class Search {
     this.#rate = rateOf((shown ?? better()).tally)
   }
 
-  /** Tries the candidates in turn, and accepts the first that shows the finding often enough, or with `isBold` at all. */
-  async #attempt(candidates: readonly Timeline[], isBold = false): Promise<boolean> {
+  /** Tries the candidates in turn, and accepts the first that shows the finding often enough, or with `acceptsOneHit` at all. */
+  async #attempt(candidates: readonly Timeline[], acceptsOneHit = false): Promise<boolean> {
     for (const candidate of candidates.flatMap((each) => this.#formsOf(each))) {
       if (compareSize(candidate, this.#best() ?? this.#original) >= 0) continue
       const tried = this.#triesOf(candidate)
       if (tried.isRefuted || isBroken(tried) || this.#isCalmerThanRejected(candidate)) continue
       // As a safety margin, removing all faults is accepted only if the finding also appears in a fault-free run a third as long.
       if (isCalm(candidate) && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
-      const decision = () => (isBold && tried.tally.hits > 0 ? 'accepted' : this.#decide(tried.tally))
+      const decision = () => (acceptsOneHit && tried.tally.hits > 0 ? 'accepted' : this.#decide(tried.tally))
       while (decision() === 'open' && !isBroken(tried) && (await this.#try(tried)) !== undefined);
       if (decision() !== 'accepted') continue
       this.#accepted.push(candidate)
@@ -200,11 +200,11 @@ class Search {
       if (next === undefined) return
       const isHit = await this.#try(next)
       if (isHit === undefined && !next.isRefuted) return
-      if (isHit) await this.#attempt([next.timeline], this.#isBold)
+      if (isHit) await this.#attempt([next.timeline], this.#acceptsOneHit)
     }
   }
 
-  /** The part with the least evidence is the likeliest to go. Misses of larger schedules count, and so do suspicion and a broken plan. */
+  /** The part with the least evidence is tried first. It includes misses of larger schedules, a fault's rank, and steps that could not run. */
   #evidenceFor(part: CountedPart): number {
     const earlier = this.#accepted.slice(0, -1).flatMap((each) => this.#countsOf(each))
     const all = [part, ...earlier.filter(({ text }) => text === part.text)].map(({ tried }) => tried)
@@ -237,7 +237,7 @@ class Search {
     // A larger schedule that cannot be measured any more would be a worse result.
     if (this.#measured === undefined || !this.#parts.hasTimeFor(this.#runsToSettle(tried.timeline))) return true
     tried.isRefuted = true
-    this.#isBold = false
+    this.#acceptsOneHit = false
     this.#accepted.pop()
     this.#report()
     return false

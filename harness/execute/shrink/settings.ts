@@ -47,7 +47,7 @@ export function withOnlySettings(run: PreparedRun, original: PreparedRun, kept: 
   return { ...run, scenario: checkScenario(changed, run, run.faultPlans) }
 }
 
-/** Returns one of these `settings` that the run lacks, and under which the system only withholds promises. */
+/** Returns one of these `settings` that the run lacks, and that gives up a guarantee without providing any. */
 function newlyUnsafe({ system, scenario }: PreparedRun, settings: Settings): string | undefined {
   const before = assignmentsOf(scenario.settings)
   return assignmentsOf(settings).find((each) => {

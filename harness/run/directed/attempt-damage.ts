@@ -10,7 +10,7 @@ import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
 export type DamagedKey = { readonly key: string; readonly damage: AttemptDamage; readonly isOnReplica: boolean }
 
 /** A write that was missed and never seen again may be lost. One that came back says less than a read that is proved stale. */
-export function byGravity(a: AttemptDamage, b: AttemptDamage): number {
+export function bySeverity(a: AttemptDamage, b: AttemptDamage): number {
   const rank = ({ kind, wasSeenLater }: AttemptDamage) =>
     kind === 'missed' && wasSeenLater ? WRITE_DAMAGES.length : WRITE_DAMAGES.indexOf(kind)
   return rank(a) - rank(b)
@@ -83,7 +83,7 @@ export function damageOfAttempt(
   const isKept = (key?: string) => keys.some((each) => each.key === key && each.isOnReplica)
   const proved = anomalies.filter(({ name, key }) => name === 'lost-write' && !isKept(key))
   const all = keys.map(({ damage }) => damage).concat(proved.map(({ sentence }) => ({ kind: 'lost', sentence })))
-  const [worst] = all.sort(byGravity)
+  const [worst] = all.sort(bySeverity)
   if (worst && isLasting(worst.kind)) return worst
   if (!violations.includes('lost-write') && !violations.includes('stale-read')) return undefined
   // A fact that the closing reads could not clear is not explained by a write that came back.
@@ -93,11 +93,15 @@ export function damageOfAttempt(
     open ?? facts.find(({ symptom }) => symptom === 'stale') ?? anomalies.find(({ name }) => name === 'stale-read')
   if (witness === undefined) return undefined
   const ops = 'ops' in witness ? witness.ops : witness.proofs.flatMap((proof) => ('op' in proof ? proof.op : []))
-  return { kind: 'missed', sentence: witness.sentence, ...(missOnlyReads(ops, history) && { wasOnlyRead: true }) }
+  return {
+    kind: 'missed',
+    sentence: witness.sentence,
+    ...(missesOnlyUnacknowledged(ops, history) && { wasOnlyRead: true }),
+  }
 }
 
 /** Returns true if these ops miss what a client had read, but no acknowledged write. */
-function missOnlyReads(ops: readonly number[], history: History): boolean {
+function missesOnlyUnacknowledged(ops: readonly number[], history: History): boolean {
   const missed = [...registerCalls(history.ops()).values()].flatMap((calls) =>
     calls
       .filter(({ index, end }) => ops.includes(index) || ops.includes(end))

@@ -23,7 +23,7 @@ import {
   type Violation,
 } from '../../core/results/script-record.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../core/verdict.ts'
-import { byGravity, type DamagedKey, damageOfKey } from './attempt-damage.ts'
+import { bySeverity, type DamagedKey, damageOfKey } from './attempt-damage.ts'
 import { type ClosingReads, unservedIn } from './closing-reads.ts'
 import { confirmedFamilies } from './default-facts.ts'
 import { missedBy, type RegisterCall, registerCalls } from './register-calls.ts'
@@ -67,7 +67,7 @@ export function judgeClosing(
     }
   }
   // Of equally damaged keys, the one that the script has tested makes the best example.
-  damaged.sort((a, b) => byGravity(a.damage, b.damage) || Number(b.key === SCRIPT_KEY) - Number(a.key === SCRIPT_KEY))
+  damaged.sort((a, b) => bySeverity(a.damage, b.damage) || Number(b.key === SCRIPT_KEY) - Number(a.key === SCRIPT_KEY))
   const anomalies = ['lost-write', 'vanished-effect'].flatMap(
     (name) => damaged.find(({ anomaly }) => anomaly?.name === name)?.anomaly ?? [],
   )

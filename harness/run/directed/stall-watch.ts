@@ -30,7 +30,7 @@ const DELAYED_OUTAGE_MS = 5_000
 const REVIVALS_MIN = 3
 const NO_NO_OP =
   'Reads often failed until ordeal sent a write. Check that a new leader appends an entry of its own (Raft paper, section 8), ' +
-  'and that the client takes no missing key for an error.'
+  'and that the client does not report a missing key as an error.'
 const WRITES_FIRST = 'Reads failed until a write succeeded, so later waits began with writes.'
 const PATIENCE_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */

@@ -59,8 +59,9 @@ export class KeyWrites {
       return answer.revision <= write.revision && !this.shows(answer, write)
     if (answer.kind !== 'read' || this.shows(answer, write) || this.#mayBeChanged(write)) return false
     if (write.kind === 'add') return true
-    const endOfWrites = () =>
-      valuesIn(answer).reduce<number>((most, each) => Math.max(most, this.#writtenBy.get(each) ?? -1), -1)
+    // A value that no known write has may have been written at any time.
+    const endOf = (value: Json): number => this.#writtenBy.get(value) ?? (value === null ? -1 : Infinity)
+    const endOfWrites = () => valuesIn(answer).reduce<number>((most, each) => Math.max(most, endOf(each)), -1)
     const newest = this.#newestShown.get(answer.value) ?? endOfWrites()
     this.#newestShown.set(answer.value, newest)
     return newest < write.call

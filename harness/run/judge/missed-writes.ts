@@ -61,7 +61,9 @@ export function withNamedDamage({ scenario, results, closing }: Judged, whole: H
   }
   const named = results.map((result) => (isOpen(result) ? namedResult(result, evidence) : result))
   const reported = named.flatMap(({ anomalies }) => anomalies)
-  const loss = hiddenLoss(reported, evidence)
+  // A weak isolation level lets one transaction erase the write of another, which only that checker can tell from a loss.
+  const hasTransactions = results.some(({ checker }) => checker === 'durable-commits')
+  const loss = hasTransactions ? undefined : hiddenLoss(reported, evidence)
   const first = named[firstOpen] as CheckResult
   if (loss !== undefined) named[firstOpen] = { ...first, anomalies: [...first.anomalies, loss] }
   const differ = named.some(({ anomalies }) => anomalies.some(({ replicas }) => replicas?.damage === 'replicas-differ'))
@@ -190,7 +192,7 @@ function fateOf(anomaly: Anomaly, { write, missing, ofKey }: Miss, evidence: Evi
   return { isGone, replicas: { damage, ...said, ...(wasOnlyRead && { wasOnlyRead }) } }
 }
 
-/** Checkers stop at a first violation, so this looks on every key for a write that all replicas lack, unless as bad a loss is reported. */
+/** Checkers stop at a first violation, so this looks on every key for a write that all replicas lack, unless an equally severe loss is reported. */
 function hiddenLoss(reported: readonly Anomaly[], evidence: Evidence): Anomaly | undefined {
   const { answers, servers, isCaughtUp } = evidence
   const losses = reported.filter(isLoss)
@@ -211,7 +213,7 @@ function hiddenLoss(reported: readonly Anomaly[], evidence: Evidence): Anomaly |
   return lesser
 }
 
-/** The witness has the first read from which on all reads lack the write. */
+/** The witness has the read that begins the final series of misses. */
 function lossOf(key: string | undefined, write: KeyWrite, ofKey: KeyWrites, { answers, whole }: Evidence): Anomaly {
   const reads = ofKey.all.filter(({ kind, call }) => kind === 'read' && call > write.end)
   const missing = reads[reads.findLastIndex((read) => !ofKey.lacks(read, write)) + 1] ?? (ofKey.last[0] as KeyAccess)

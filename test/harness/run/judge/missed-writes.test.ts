@@ -4,6 +4,7 @@ import { compose } from '../../../../checkers/compose.ts'
 import { because } from '../../../../harness/core/doubts/doubt.ts'
 import { beforeEpilogue, shownHistory } from '../../../../harness/core/history/before-closing.ts'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
+import { groupedAnomaly } from '../../../../harness/core/results/anomaly-groups.ts'
 import { expectableIn } from '../../../../harness/core/results/expectation.ts'
 import { totalsOf } from '../../../../harness/core/results/totals.ts'
 import { undecided } from '../../../../harness/core/verdict.ts'
@@ -201,7 +202,7 @@ describe('a write that was only read', () => {
     expect(headline).toBe('A read missed a write that a client had read')
   })
 
-  it('is not said to have stayed away if a later leader shows it', () => {
+  it('is not reported as gone if a later leader returns it', () => {
     const steps = `n1 add 1; n1 add 2 ?; n1 r [1,2]; ${finals('[1]', '[1]', '[1]')}; ${turns('[1,2]', '[1]', '[1]')}`
     const { headline, what } = judged(steps, AS_SET)
     expect(headline).toBe(DIFFER)
@@ -255,4 +256,21 @@ it.each([
   ['when the key held it', 'n1 w 156; n1 w 77; n2 r 156', /got 156 from n2, which the key already held at 0.500 s/],
 ])('an example in which the old value looks newer gives %s', (_, steps, proof) => {
   expect(judged(steps).what).toMatch(proof)
+})
+
+describe('the loss behind a stale read', () => {
+  const everywhere = (value) => `final; n1 r ${value}; n2 r ${value}; n3 r ${value}`
+
+  it('is not claimed if the replicas have a value of unknown origin, which may have replaced the write', () => {
+    const { record } = judged(`n1 w 1; n1 w 2; n2 r 1; ${everywhere(3)}`)
+    expect(record.results.flatMap(({ anomalies }) => anomalies).map(({ name }) => name)).not.toContain('lost-write')
+  })
+
+  it('belongs to the group any-loss, even if the write was only read', () => {
+    const { record, lead } = judged(`n1 w 1@1; n1 w 2 ?; n2 r 2@2; ${everywhere('1@1')}`)
+    expect(groupedAnomaly(lead.anomaly, record.results[0])).toMatchObject({
+      name: 'vanished-effect',
+      group: 'any-loss',
+    })
+  })
 })
