@@ -1,7 +1,8 @@
 /** Renders directed scenarios as JUnit XML, with a test case for each configuration of a scenario. junit.ts explains the conventions. */
 import { hasServerFinding, isMissExcused, isRetried, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { diagnosisOfForms } from './diagnosis/raft-diagnosis.ts'
-import { findingLines, leadFinding } from './doubt-sentences.ts'
+import { leadFinding } from './doubt-sentences.ts'
+import { findingLines } from './finding-rows.ts'
 import { type Compared, type FormAttempts, formCrashLines, formOf, foundIn, totalsLines } from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
 import { evidenceLine } from './guarantee-limits.ts'

@@ -41,7 +41,7 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
   const [why, ...mistakes] = name === 'lost-message' ? causeOfLoss(record, history, topic) : causeOfDuplicate(topic)
   return {
     why,
-    next: ['Check whether your code follows this advice.', ...mistakes.map((mistake) => fixOf(mistake, record))].join(' '),
+    next: `Check whether your code follows this advice. ${mistakes.map((each) => fixOf(each, record)).join(' ')}`,
   }
 }
 

@@ -49,7 +49,7 @@ const SUITE_STYLE = constantMarkup(`
 .filters label { cursor: pointer; } .filters label:has(:checked) { border-color: var(--link); }
 .filters [type=radio] { min-height: 0; margin: 0 6px 0 0; vertical-align: -1px; }
 .runs .tag { white-space: nowrap; } .runs tbody th { width: 26%; overflow-wrap: anywhere; } .runs .down { width: 14%; } .runs .sums { width: 32%; }
-.brief { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; }
+.brief { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; } th .brief { -webkit-line-clamp: 4; }
 .runs .spark svg { display: block; width: 100px; height: 38px; } .runs a { padding: 4px 0; }
 @media screen and (max-width: 900px) {
   .scroll.runs > table { width: 100%; } .runs thead, .runs td:empty { display: none; }

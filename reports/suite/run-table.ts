@@ -33,7 +33,7 @@ type Row = {
 
 const COLUMNS: readonly Column<Row>[] = [
   { head: 'Result', cell: ({ outcome }) => outcomeTag(outcome) },
-  { head: 'Name', isRowHeader: true, cell: (row) => threeLines(nameCell(row)) },
+  { head: 'Name', isRowHeader: true, cell: (row) => fewLines(nameCell(row)) },
   { head: 'Totals', class: 'sums small', cell: totalsCell },
   { head: 'Failovers', isNumber: true, isLabelled: true, cell: (row) => total(row, 'failovers') },
   { head: 'Took', isNumber: true, isLabelled: true, cell: ({ runs }) => runs.length > 0 && timeText(runs) },
@@ -96,13 +96,13 @@ function nameCell({ cell, runs, seed }: Row): Content {
 }
 
 /** The search also finds the text that does not fit, and the list of failures shows it. */
-function threeLines(content: Content): Markup {
+function fewLines(content: Content): Markup {
   return html`<div class="brief">${content}</div>`
 }
 
 function totalsCell(row: Row): Content {
   const operations = total(row, 'operations')
-  return threeLines(totalsOfRuns(row.runs) || (operations && html`${operations} operations`))
+  return fewLines(totalsOfRuns(row.runs) || (operations && html`${operations} operations`))
 }
 
 function total({ runs }: Row, figure: 'operations' | 'failovers'): Content {

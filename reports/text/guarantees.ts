@@ -15,7 +15,8 @@ import {
 } from '../../harness/core/results/script-record.ts'
 import type { Anomaly, Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
-import { findingLines, leadFinding } from '../doubt-sentences.ts'
+import { leadFinding } from '../doubt-sentences.ts'
+import { findingLines } from '../finding-rows.ts'
 import {
   type AttemptResult,
   countsOf,

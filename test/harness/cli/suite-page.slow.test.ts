@@ -91,9 +91,9 @@ describe('a suite with a known stale read', { timeout: 300_000 }, () => {
         .split('\n')
     const [{ folder: run }] = JSON.parse(readFileSync(join(copy, 'result.json'), 'utf8')).cells[2].runs
     expect(commands.map((line) => wordsOf(line).slice(-2))).toEqual(
-      ['run', 'run', 'shrink'].map((verb) => [verb, join(copy, run)]),
+      ['shrink', 'run', 'shrink', 'run'].map((verb) => [verb, join(copy, run)]),
     )
-    const again = await ordealHere([...wordsOf(commands[0]).slice(-2), '--out', join(folder, 'repeated')])
+    const again = await ordealHere([...wordsOf(commands[1]).slice(-2), '--out', join(folder, 'repeated')])
     expect([again.exitCode, again.stdout]).toEqual([1, expect.stringContaining('anomaly: lost-write')])
     // A page that a server shows keeps its paths, which begin in the folder of the result.
     for (const page of ['index.html', `${run}/report.html`])

@@ -87,7 +87,8 @@ describe('the message of a failed scenario test', () => {
     expect(lines[2]).toMatch(/^Broken: linearizability, by a /)
     const { what, why } = diagnosisOf(record, broken.history)
     expect(lines.slice(3, 5)).toEqual([`What: ${what}`, `Why: ${why}`])
-    expect(lines[6]).toMatch(/^Witness: /)
+    expect(lines[6]).toBe('  npx ordeal shrink runs/x')
+    expect(lines[7]).toMatch(/^Witness: /)
     expect(lines.slice(-2)).toEqual(['report  runs/x/report.html', 'replay  npx ordeal run runs/x'])
   })
 

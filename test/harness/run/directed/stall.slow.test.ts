@@ -306,7 +306,7 @@ it.each([FORM, `${SURVIVES}:first-read`])('%s holds without a no-op, and warns o
   const [form] = prepareAttempts([name], { system: 'raft-kv', set: ['bug=no-entry-at-election'] }, 1)
   expect(recordOf(simulateTry(form))).toMatchObject({
     verdict: 'valid',
-    warnings: [expect.stringContaining('serves no read until a client writes')],
+    warnings: [expect.stringContaining('until ordeal sent a write')],
   })
 })
 
