@@ -1,11 +1,8 @@
 /** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
 
 import { placeText } from '../harness/core/plan/text.ts'
-import { quoted } from '../harness/core/replay-command.ts'
-import { findingsOfRun } from '../harness/core/results/finding.ts'
 import { PLAN_CHECKER, type RunRecord } from '../harness/core/results/record.ts'
 import type { StepRecord } from '../harness/core/results/step-record.ts'
-import { chosenSettings } from './declared.ts'
 import { count, counted, duration, listed, seconds } from './format.ts'
 import { clipped } from './visible.ts'
 
@@ -117,19 +114,4 @@ export function momentsText({ results }: RunRecord): string | undefined {
 export function hasFaults({ faults, crashPoints, app }: RunRecord): boolean {
   if (app?.steps.some(({ name }) => name !== 'faults')) return false
   return crashPoints === undefined && faults.some(({ phases }) => phases.applied !== undefined)
-}
-
-/** Returns true if `ordeal shrink` can take the run's finding, and has something to remove. The caller checks that a fault preceded it. */
-export function isWorthShrinking(record: RunRecord): boolean {
-  const { faults, replay, scenario, declared, shrunk } = record
-  const [finding] = findingsOfRun(record)
-  if (finding === undefined || shrunk !== undefined || scenario.app !== undefined) return false
-  if (!hasFaults(record) || !replay.startsWith('ordeal run ')) return false
-  if (finding.words !== undefined && scenario.plans?.some(({ from }) => from === undefined)) return false
-  const applied = faults.filter(({ phases }) => phases.applied !== undefined)
-  return applied.length + chosenSettings(scenario, declared).length > 1
-}
-
-export function shrinkCommand(folder: string | undefined): string {
-  return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
 }

@@ -1,11 +1,14 @@
 /** Says what the reader of an invalid run should do next. */
 import { LONG_OUTAGE } from '../../harness/core/outages/outage.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
+import { quoted } from '../../harness/core/replay-command.ts'
 import type { PromiseRow } from '../../harness/core/results/declared.ts'
+import { findingsOfRun } from '../../harness/core/results/finding.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
+import { chosenSettings } from '../declared.ts'
 import { listed } from '../format.ts'
-import { isWorthShrinking, shrinkCommand } from '../plan-steps.ts'
+import { hasFaults } from '../plan-steps.ts'
 import { safeRerunCommand } from '../safe-rerun.ts'
 import { isBeforeFaults } from '../suspects/finding-period.ts'
 import type { FindingPeriod } from '../suspects/suspect-faults.ts'
@@ -52,5 +55,19 @@ export function nextStep(
 /** Returns the advice to shrink the run, unless there is nothing to remove, or the finding came before the first fault. */
 export function shrinkStep(record: RunRecord, period: FindingPeriod): NextStep | undefined {
   if (!isWorthShrinking(record) || isBeforeFaults(record, period)) return undefined
-  return { next: 'Run ordeal shrink on this run to find the faults that matter.', nextCommand: shrinkCommand }
+  return {
+    next: 'Run ordeal shrink on this run to find the faults that matter.',
+    nextCommand: (folder) => `ordeal shrink ${quoted(folder || '.')}`,
+  }
+}
+
+/** Returns true if `ordeal shrink` can take the run's finding, and has something to remove. */
+export function isWorthShrinking(record: RunRecord): boolean {
+  const { faults, replay, scenario, declared, shrunk } = record
+  const [finding] = findingsOfRun(record)
+  if (finding === undefined || shrunk !== undefined || scenario.app !== undefined) return false
+  if (!hasFaults(record) || !replay.startsWith('ordeal run ')) return false
+  if (finding.words !== undefined && scenario.plans?.some(({ from }) => from === undefined)) return false
+  const applied = faults.filter(({ phases }) => phases.applied !== undefined)
+  return applied.length + chosenSettings(scenario, declared).length > 1
 }
