@@ -10,6 +10,7 @@ import { Tally } from '../../../harness/campaign/tally.ts'
 import { TURN, withoutTurns } from '../../../harness/campaign/turns.ts'
 import { parseCase } from '../../../harness/core/case.ts'
 import { anomaliesOf } from '../../../harness/core/results/case-result.ts'
+import { findingsOfRun } from '../../../harness/core/results/finding.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
 import { exploreSeed } from '../../../harness/execute/campaign/explore-seed.ts'
 import { searchSmallest } from '../../../harness/execute/campaign/shrink-stored-case.ts'
@@ -119,7 +120,13 @@ describe('a case with the operations that its turns became', () => {
     const { result, history } = run(planned)
     const stored = withoutTurns(planned, history)
     const never = new AbortController().signal
-    const { smallest } = await searchSmallest(stored, anomaliesOf(result)[0], Number.POSITIVE_INFINITY, never, () => {})
+    const { smallest } = await searchSmallest(
+      stored,
+      findingsOfRun(result)[0],
+      Number.POSITIVE_INFINITY,
+      never,
+      () => {},
+    )
     expect(smallest.operations.length).toBeLessThanOrEqual(6)
   })
 })
