@@ -14,3 +14,12 @@ it("a stream's lack of a promise under power loss explains only a record that wa
   expect(offered('lost-write', 'power')).toEqual([expect.stringContaining('lose power')])
   expect([offered('lost-write', 'kill'), offered('duplicate', 'power'), settingSentences(tested)]).toEqual([[], [], []])
 })
+
+it('names fencing=off for a write of a deposed leader, and not for a lease that ended early', () => {
+  const tested = { system: 'etcd', workload: 'leadership', settings: { fencing: 'off' } }
+  const saysFencing = (anomaly) =>
+    settingSentences(tested, { anomaly, faults: ['pause'] })
+      .join()
+      .includes('fencing=off')
+  expect(['stale-effect', 'lease-ended-early'].map(saysFencing)).toEqual([true, false])
+})
