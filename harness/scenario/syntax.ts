@@ -92,7 +92,7 @@ function declarationsOf(name: string, around: readonly Node[]): readonly Node[] 
   return declared.filter((each) => each.name === name).map(({ declaration }) => declaration)
 }
 
-/** Returns what a name or an import may stand for. An import whose export cannot be told stands for the whole program. */
+/** Returns what a name or an import may stand for. An import stands for the whole program if its export cannot be identified. */
 export function targetsOf(node: Node): readonly Node[] {
   const member = namespaceMemberOf(node)
   if (member !== undefined) return member

@@ -3,10 +3,10 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { chosenSettings } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
 import { counted, listed, seconds } from '../format.ts'
-import { droppedSentences } from '../suspects/dropped-data.ts'
-import { faultSentence } from '../suspects/fault-sentence.ts'
-import { endOfEffect, type FindingPeriod, faultsUntil, stepBackNs, suspectFaults } from '../suspects/suspect-faults.ts'
 import { clipped } from '../visible.ts'
+import { droppedSentences } from './dropped-data.ts'
+import { faultSentence } from './fault-sentence.ts'
+import { endOfEffect, type FindingPeriod, faultsUntil, stepBackNs, suspectFaults } from './suspect-faults.ts'
 
 /** The closest faults get a sentence each. The others are listed by kind, and counted if a kind has more than `listed`. */
 const MOST = { described: 2, listed: 3, settings: 12 }
@@ -30,7 +30,7 @@ export type SuspectsText = {
   readonly rest: readonly string[]
 }
 
-/** Describes every fault that may have mattered. If the evidence speaks of some, they come `first`, in place of the closest. */
+/** Describes every fault that may have mattered. The faults in `first`, or else the closest ones, get a sentence each. */
 export function suspectsText(record: RunRecord, period: FindingPeriod, first: readonly FaultView[] = []): SuspectsText {
   const suspects = [...first, ...without(suspectFaults(record, period), first)]
   const lasting = suspects.filter((fault) => endOfEffect(record, fault) > Math.max(period.toNs, fault.endNs ?? 0))

@@ -5,7 +5,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { sharedLosses } from '../disk-sentences.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed } from '../format.ts'
-import { familyIn } from '../suspects/fault-steps.ts'
+import { familyIn } from './fault-steps.ts'
 
 export function isOfLostData(anomaly: string): boolean {
   return severityOf(anomaly) <= severityOf('lost-element')

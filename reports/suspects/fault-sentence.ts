@@ -3,8 +3,8 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { linkSentence } from '../fault-links.ts'
 import { type FaultView, quotedLine } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
-import { familyIn } from '../suspects/fault-steps.ts'
 import { clipped } from '../visible.ts'
+import { familyIn } from './fault-steps.ts'
 import { partitionOf, partitionText } from './partition.ts'
 
 type Run = Pick<RunRecord, 'scenario' | 'declared' | 'ownFamilies' | 'isLeaderInferred'>

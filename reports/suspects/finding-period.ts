@@ -6,8 +6,8 @@ import type { CopyChange } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { OperationView } from '../operation-view.ts'
-import { isOfLostData } from '../suspects/dropped-data.ts'
-import type { FindingPeriod } from '../suspects/suspect-faults.ts'
+import { isOfLostData } from './dropped-data.ts'
+import type { FindingPeriod } from './suspect-faults.ts'
 
 /** Returns the moment at which the simulator's trace shows a node going wrong. */
 export function tracedMoment({ inside }: RunRecord, lost: CopyChange | undefined): FindingPeriod | undefined {

@@ -2,8 +2,8 @@
 
 import { nodesOfScenario } from '../../harness/core/node-names.ts'
 import { listed } from '../format.ts'
-import { type FaultOwner, type StoredFault, stepsOf } from '../suspects/fault-steps.ts'
 import { clipped } from '../visible.ts'
+import { type FaultOwner, type StoredFault, stepsOf } from './fault-steps.ts'
 
 export type Split = {
   readonly nodes: readonly string[]

@@ -306,7 +306,7 @@ export class Interpreter {
     }
   }
 
-  /** A skipped fault still chooses its nodes and takes its time, so that the rest of the plan goes on as before. */
+  /** A skipped fault still chooses its nodes and takes its time, so that the rest of the plan keeps its timing. */
   *#pretend(action: FaultAction, due: Due, lasting?: TaskGroup): Done {
     const { host, bell, isOver } = this.#stage
     const { sides } = yield* choose(this.#stage, action.do === 'cut' ? [action.from, action.to] : [action.nodes], due)

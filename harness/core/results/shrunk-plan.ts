@@ -21,7 +21,7 @@ export type ShrinkCounts = {
   /** The runs of the small plan. */
   readonly runs: HitCount
   readonly parts: readonly PartCount[]
-  /** What the original run had, and the small plan has not. */
+  /** The faults and settings that shrinking removed from the original run. */
   readonly removed: { readonly faults: number; readonly settings: readonly string[] }
 }
 

@@ -9,7 +9,7 @@ export type Shrinking = {
   readonly best: () => Timeline
   /** Tries these fault schedules in turn, and resolves with true as soon as one reproduces the finding and becomes the new best. */
   readonly attempt: (candidates: readonly Timeline[]) => Promise<boolean>
-  /** Resolves with whether this fault schedule reproduces the finding at least once. The simulator assumes so without a run. */
+  /** Resolves with whether this fault schedule reproduces the finding at least once. In the simulator, it resolves with true without a run. */
   readonly showsOnce: (timeline: Timeline) => Promise<boolean>
   readonly isExact: boolean
 }

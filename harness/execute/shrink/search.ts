@@ -3,7 +3,7 @@
  * caller makes the tries. On a real cluster every try is slow and may miss by chance, so the search goes like this:
  *
  * 1. It tries short guesses, and then the original, until one shows the finding.
- * 2. It removes faults and settings (passes.ts). One hit proves that they are not needed, so it goes on after a single hit.
+ * 2. It removes faults and settings (passes.ts). A single hit without them proves that they are not needed.
  * 3. It tries several times without each remaining part. That gives the counts of the result, or a smaller timeline.
  * 4. It runs the result afresh, since some candidates are lucky. If the finding is now rarer than in the original, the search resumes
  *    from the previous timeline, and from then on it repeats each try until the test in rate-test.ts decides.
@@ -87,7 +87,7 @@ class Search {
   #measured: Timeline | undefined
   #rate = RELIABLE
   #isRateKnown = false
-  /** One hit is enough to remove a part, until fresh tries have refuted such a step. */
+  /** If true, one hit without a fault or setting removes it. This ends once a plan chosen that way has proved unreliable. */
   #acceptsOneHit = true
   /** A shorter plan is worth less than the counts, so it is tried only while there is time to count again. */
   #isNarrowing = false

@@ -66,7 +66,7 @@ export function judgeClosing(
       else if (hasEndedEarly && closing.length > 0) undecidedReads.push(index)
     }
   }
-  // Of equally damaged keys, the one that the script has tested makes the best example.
+  // If several keys are equally damaged, the one that the script has tested makes the best example.
   damaged.sort((a, b) => bySeverity(a.damage, b.damage) || Number(b.key === SCRIPT_KEY) - Number(a.key === SCRIPT_KEY))
   const anomalies = ['lost-write', 'vanished-effect'].flatMap(
     (name) => damaged.find(({ anomaly }) => anomaly?.name === name)?.anomaly ?? [],

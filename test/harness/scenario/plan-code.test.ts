@@ -147,7 +147,7 @@ describe('a plan in TypeScript', () => {
     expect(readFile(code).needsFault).toBe(true)
   })
 
-  it('is told apart from the test that defines it', () => {
+  it('does not count the assertions of the test that defines it', () => {
     const waiting = plan(function* (t) {
       yield* t.wait('1s')
     })

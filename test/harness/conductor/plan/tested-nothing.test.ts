@@ -34,7 +34,7 @@ describe('a step that awaits a leader without a majority', () => {
       '[{ kill: n1 }, { isolate: n2 }, { at: 4s, choose: leader, within: 1s }]',
       'stopped n1, and cut links between n2 and n3',
     ],
-  ])('is told so by the run and the dry run: %s', async (text, cause) => {
+  ])('gets the reason from the run and from the dry run: %s', async (text, cause) => {
     const { record } = await ran('--nemesis', fileOf(text), ...LIGHT)
     const { sentence, advice } = record.doubts.find(({ code }) => code === 'plan-not-followed')
     expect(sentence).toContain(cause)
