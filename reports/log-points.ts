@@ -17,20 +17,20 @@ const ENDINGS: { readonly [ended in SweepEnd]: string } = {
 }
 
 /** Returns a text such as 'at 9 of 12 kinds of line, for 4.0 s each, and killed at 3'. */
-export function sweepSummary({ kinds, holdNs, ended }: LogPointsRecord): string {
+export function sweepSummary({ kinds, holdNs, ended, cutsPower }: LogPointsRecord): string {
   const held = kinds.filter(({ holds }) => holds > 0).length
   const killed = kinds.filter(({ kills }) => kills > 0).length
-  const untried = kinds.filter(({ holds, misses }) => holds + misses === 0).length
+  const untried = kinds.filter(({ holds, kills, misses }) => holds + kills + misses === 0).length
   return [
-    `at ${count(held)} of ${counted(kinds.length, 'kind')} of line`,
+    `at ${count(cutsPower ? killed : held)} of ${counted(kinds.length, 'kind')} of line`,
     held === 0 ? '' : `, for ${seconds(holdNs, 1)} each, and killed at ${killed === 0 ? 'none' : count(killed)}`,
     untried === 0 ? '' : `; ${count(untried)} not tried`,
     ENDINGS[ended],
   ].join('')
 }
 
-export function isMissed({ holds, misses }: TriedLine): boolean {
-  return holds === 0 && misses > 0
+export function isMissed({ holds, kills, misses }: TriedLine): boolean {
+  return holds + kills === 0 && misses > 0
 }
 
 export function sweepRows({ logPoints }: RunRecord, isShort: boolean): readonly Row[] {
@@ -39,7 +39,7 @@ export function sweepRows({ logPoints }: RunRecord, isShort: boolean): readonly 
   const shown = isShort ? missed.slice(0, MOST_MISSED) : missed
   const more = missed.length > shown.length ? [`${count(missed.length - shown.length)} more in the report`] : []
   return [
-    { label: 'held', text: sweepSummary(logPoints) },
+    { label: logPoints.cutsPower ? 'power cut' : 'held', text: sweepSummary(logPoints) },
     ...(missed.length === 0 ? [] : [{ label: 'missed', text: listed([...shown, ...more]) }]),
   ]
 }

@@ -9,6 +9,7 @@ import type { LogRules } from '../core/log-pattern.ts'
 import type { Moments } from '../core/plan/aimed.ts'
 import type { PromiseRow } from '../core/results/declared.ts'
 import type { Roles } from '../core/roles.ts'
+import type { Variations } from '../core/variations.ts'
 import type { Configurable } from './configurable.ts'
 import type { KnownBug } from './known-bug.ts'
 import type { OptionTable, Settings } from './options.ts'
@@ -89,6 +90,8 @@ export type SystemFacts = {
   readonly failsOver?: (run: { readonly settings: Settings; readonly nodes: number }) => boolean
   /** Returns the system-specific events at which faults can be aimed. Node starts and new leaders are available for every system. */
   readonly moments?: (settings: Settings) => Moments
+  /** What `ordeal explore` may vary on a real cluster, and which events it looks for. */
+  readonly explore?: Variations
   /** If set, the client chooses the node that it calls. Ordeal cannot know which one answered, so the ops of clients have no `node`. */
   readonly followsLeader?: true
   /** If set, the client of a real system answers the request `status` with its node's term and role. */

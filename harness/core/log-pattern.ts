@@ -33,8 +33,11 @@ function isUsable(given: unknown): boolean {
   return (typeof given === 'string' || isRegExp(given)) && unlessThrown(() => !regExpOf(given).test(''), false)
 }
 
-const patterns = v.optional(
-  v.array(v.custom<LogPattern>(isUsable, 'a text, or a valid /PATTERN/ that does not match every line')),
+export const logPatternSchema = v.custom<LogPattern>(
+  isUsable,
+  'a text, or a valid /PATTERN/ that does not match every line',
 )
+
+const patterns = v.optional(v.array(logPatternSchema))
 
 export const logRulesSchema = v.strictObject({ fail: patterns, ignore: patterns })

@@ -13,7 +13,7 @@ export type Place =
   | 'guarantees'
   | 'run()'
   | 'guarantee()'
-  | `${'run' | 'scenario' | 'campaign'} cell`
+  | `${'run' | 'scenario' | 'campaign' | 'exploration'} cell`
 
 /** The kinds of cluster, each with the words that messages use for it. */
 export const CLUSTER_KINDS = {

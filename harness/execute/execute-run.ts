@@ -23,6 +23,7 @@ import {
 } from '../run/run-scenario.ts'
 import { RunStore } from '../run/store/store.ts'
 import { awaitFirstHolder, withHolders } from '../runtime/holders/with-holders.ts'
+import { runPrefix } from '../runtime/start.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { drawnFamilies } from '../scenario/check-scenario.ts'
 import { onAvailableVersion } from '../scenario/choose-version.ts'
@@ -133,6 +134,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
     } else {
       const clientCheck = await beginClientCheck(system, run, progress.onMessage)
       cluster = keepingLogs(await servers.start(directory, portsNeeded(run)), run.store)
+      progress.onStarted?.(runPrefix(directory))
       room.watchLogs(cluster)
       await requireMishapsPossible(cluster, rehearsed)
       const clients = new ClientObserver(run)

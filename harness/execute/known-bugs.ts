@@ -49,6 +49,13 @@ export function warnOfKnownBugs(
   return warnings
 }
 
+/** Returns the bugs that show as this finding. A crash has a name of its own, whereas an anomaly must also fit the version and the run. */
+export function bugsWithSymptom({ knownBugs = [] }: System, run: BugExposure, finding: string): readonly KnownBug[] {
+  const fits = (bug: KnownBug): boolean =>
+    run.version !== undefined && bug.isIn(run.version) && (bug.needs === undefined || mayMeet(run, bug))
+  return knownBugs.filter((bug) => bug.crashes?.includes(finding) || (bug.anomalies?.includes(finding) && fits(bug)))
+}
+
 /** Returns true if the run could hit the bug. A scripted scenario does not list all its faults, so it is assumed to inject any. */
 function mayMeet(run: BugExposure, { scenario, needs }: KnownBug): boolean {
   if ('scenario' in run && run.scenario === scenario) return true

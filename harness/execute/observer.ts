@@ -10,7 +10,7 @@ export type Observer = {
    * the folder exists.
    */
   readonly onBegun?: (directory: string) => void
-  /** This callback is called when an attempt's cluster is ready. For a system's first cluster, its name begins with `prefix`. */
+  /** This callback is called when the cluster of a run or an attempt is ready. For a system's first cluster, its name begins with `prefix`. */
   readonly onStarted?: (prefix: string) => void
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void

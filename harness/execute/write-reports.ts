@@ -1,7 +1,7 @@
 /** Writes reports and the index of runs. A file that cannot be written causes a warning, and never changes a verdict. */
 
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { htmlReport } from '../../reports/html/page.ts'
 import { skippedChecks } from '../../reports/run-sentences.ts'
 import { type FailedReport, REPORT_FILES, type Renderer, writeReports } from '../../reports/write.ts'
@@ -47,4 +47,10 @@ export function warnOfPassedRun({ record }: FinishedRun, { onMessage }: Observer
   const { system, seed } = record.scenario
   if (record.closing?.warning) onMessage?.(`warning: ${system}, seed ${seed}: ${record.closing.warning}`)
   for (const text of skippedChecks(record)) onMessage?.(`warning: ${system}, seed ${seed}, was not judged by ${text}`)
+}
+
+/** Writes the reports of a run that a suite keeps, and returns its folder. The commands on its page have paths from `root`, if given. */
+export function withReports(run: FinishedRun, root: string | undefined, observer: Observer): string {
+  warnOfUnwritten(run.directory, writePasteableReports(run, root && relative(root, run.directory)), observer)
+  return run.directory
 }

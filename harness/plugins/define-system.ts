@@ -10,6 +10,7 @@ import { noteSecrets } from '../core/hide-secrets.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
 import { logRulesSchema } from '../core/log-pattern.ts'
 import { type ServerAddress, serverAt } from '../core/server-address.ts'
+import { variationsSchema } from '../core/variations.ts'
 import { answersRead } from '../runtime/client-probes.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { leaderQuestions } from './leader-function.ts'
@@ -79,6 +80,7 @@ const fields = v.strictObject({
   failsOver: v.optional(v.boolean()),
   exitsWhenCutOff: v.optional(v.boolean()),
   logs: v.optional(logRulesSchema),
+  explore: v.optional(v.omit(variationsSchema, ['variables'])),
   faultMs: v.optional(lengthMs),
   quietMs: v.optional(lengthMs),
   options: v.optional(
@@ -223,6 +225,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     ...(followsLeader === true && { followsLeader }),
     ...(definition.exitsWhenCutOff === true && { exitsWhenCutOff: true }),
     ...(definition.logs && { logs: definition.logs }),
+    ...(definition.explore && { explore: definition.explore }),
     options: definition.options ?? {},
     promises: definition.promises ?? [],
     outcomes: definition.outcomes ?? [],

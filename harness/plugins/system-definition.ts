@@ -15,6 +15,7 @@ import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { LogRules } from '../core/log-pattern.ts'
 import type { ServerAddress } from '../core/server-address.ts'
+import type { Variations } from '../core/variations.ts'
 
 export type { ServerAddress }
 
@@ -92,6 +93,8 @@ export type SystemDefinition = {
   readonly exitsWhenCutOff?: boolean
   /** The lines of the servers' logs that fail a run, and the crashes to ignore. Each is a text in the line, or a pattern. */
   readonly logs?: LogRules
+  /** What `ordeal explore` may vary, and which events it looks for. See docs/reference/exploring.md. */
+  readonly explore?: Omit<Variations, 'variables'>
   /** The length of each random fault, unless `--fault-time` gives one. By default a fault on the leader lasts until another node leads. */
   readonly faultMs?: number
   /** The time between two random faults, unless `--quiet-time` gives one. By default the next fault waits until the system works. */

@@ -4,19 +4,24 @@ import { withCommonMoments } from '../../nemesis/aimed/common-moments.ts'
 import type { AimSetting } from '../../nemesis/aimed/draw-chain.ts'
 import { sweepPlan } from '../../nemesis/aimed/sweep-plan.ts'
 import { hold } from '../../nemesis/families/hold.ts'
+import { power } from '../../nemesis/families/power.ts'
 import { UsageError } from '../core/errors.ts'
 import { showsOutages } from '../core/outages/requests.ts'
-import { AIMED, type Moment, OUTAGES } from '../core/plan/aimed.ts'
-import { LOG_POINTS } from '../core/plan/log-points.ts'
+import { AIMED, AIMED_POWER, type Moment, OUTAGES } from '../core/plan/aimed.ts'
+import { isSweep, LOG_POINTS, LOG_POINTS_POWER } from '../core/plan/log-points.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { whyNotWatched } from '../runtime/watchable.ts'
 import { promisedFaults } from './all-families.ts'
 import type { ResolvedScenario } from './parts.ts'
 import { whyNotInjected } from './possible-families.ts'
 
-/** A placeholder for the plan of `--nemesis aimed`, which can be generated only once the scenario is known. */
-export const UNDRAWN: FaultPlan = { name: AIMED, isAimed: true, body: [] }
-export const UNDRAWN_SWEEP: FaultPlan = { name: LOG_POINTS, isAimed: true, body: [] }
+/** The placeholders for these plans, by their items in `--nemesis`. The plans can be generated only once the scenario is known. */
+export const UNDRAWN: ReadonlyMap<string, FaultPlan> = new Map([
+  [AIMED, { name: AIMED, isAimed: true, body: [] }],
+  [AIMED_POWER, { name: AIMED, isAimed: true, body: [] }],
+  [LOG_POINTS, { name: LOG_POINTS, isAimed: true, body: [] }],
+  [LOG_POINTS_POWER, { name: LOG_POINTS, isAimed: true, body: [] }],
+])
 
 const SIMULATED = [...OUTAGES, 'transfer', 'members', 'disk', 'packet', 'clock']
 /** The fault families for real clusters. Others need extra privileges or kernel modules, so a seed's plan would differ between machines. */
@@ -29,10 +34,22 @@ export function withAimedDrawn(
   hasLeader: boolean,
 ): readonly FaultPlan[] {
   return plans.map((plan) => {
-    if (plan.body === UNDRAWN.body) return { ...draw(run, hasLeader), name: plan.name }
-    if (plan.body !== UNDRAWN_SWEEP.body) return plan
+    const [item] = UNDRAWN.entries().find(([, { body }]) => body === plan.body) ?? []
+    if (item === undefined) return plan
+    const cutsPower = item === AIMED_POWER || item === LOG_POINTS_POWER
+    if (cutsPower) requirePower(run, item)
+    const setting = settingOf(run, hasLeader, cutsPower)
+    if (!isSweep(item)) return { ...draw(run, setting), name: plan.name }
     checkSweep(run, plans)
-    return sweepPlan(settingOf(run, hasLeader))
+    return sweepPlan(setting, cutsPower)
+  })
+}
+
+function requirePower({ scenario, system, refusals }: ResolvedScenario, item: string): void {
+  const [why] = whyNotInjected(power, system, { ...scenario, refusals })
+  if (why === undefined) return
+  throw new UsageError('IMPOSSIBLE_FAULT', `${item} cannot cut the power of ${system.name} here: ${why}`, {
+    hint: `Use --nemesis ${item.split(':')[0]}, which leaves the disks alone.`,
   })
 }
 
@@ -52,24 +69,23 @@ function checkSweep({ scenario, system, workload, refusals }: ResolvedScenario, 
     )
 }
 
-function draw(run: ResolvedScenario, hasLeader: boolean): FaultPlan {
-  const { system, scenario } = run
-  const setting = settingOf(run, hasLeader)
+function draw({ system, scenario }: ResolvedScenario, setting: AimSetting): FaultPlan {
   if (setting.families.length > 0) return aimedPlan(setting, scenario.seed, scenario.timeMs)
   throw new UsageError('NOTHING_TO_AIM', `${system.name} tolerates no fault here that --nemesis aimed can inject`, {
     hint: `It draws from ${(system.runtime === 'sim' ? SIMULATED : REAL).join(', ')}. Name the faults instead, or write a plan.`,
   })
 }
 
-function settingOf({ scenario, system, families: known }: ResolvedScenario, hasLeader: boolean): AimSetting {
+function settingOf(run: ResolvedScenario, hasLeader: boolean, cutsPower: boolean): AimSetting {
+  const { scenario, system, families: known } = run
   const { settings, nodes } = scenario
   const usable = system.runtime === 'sim' ? SIMULATED : REAL
   // A system that declares no tolerated faults gets only those that take a node out, such as kills and partitions.
   const tolerated = system.promises.length === 0 ? OUTAGES : promisedFaults(system, settings)
   const families = known.filter(
     (family) =>
-      usable.includes(family.type) &&
-      tolerated.includes(family.type) &&
+      ((usable.includes(family.type) && tolerated.includes(family.type)) ||
+        (cutsPower && family.type === power.type)) &&
       nodes >= (family.minNodes ?? 1) &&
       whyNotInjected(family, system, scenario).length === 0,
   )

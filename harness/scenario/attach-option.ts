@@ -60,10 +60,16 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
       ? undefined
       : systemAmong(options.ownSystems, system.split(',')[0] ?? '')
   const adapts = named?.runtime === 'containers' ? named.usersCluster : undefined
-  const { roles, keepsData, project, ...nodes } = await (file === undefined
+  const { roles, keepsData, project, variations, ...nodes } = await (file === undefined
     ? containersOf(options, services)
     : projectOf(file, options, services, adapts))
-  const withRoles = (attached: AttachedCluster) => ({ attached, ...(roles && { roles }), keepsData, project })
+  const withRoles = (attached: AttachedCluster) => ({
+    attached,
+    ...(roles && { roles }),
+    keepsData,
+    project,
+    variations,
+  })
   if (named !== undefined) {
     if (port === undefined && client === undefined) return withRoles({ ...nodes, ...commands })
     if (adapts === undefined) throw refused(`${system} has its own port and client: leave out --port and --client`)
@@ -145,7 +151,7 @@ function isPort(text: string): boolean {
 type Containers = Pick<AttachedCluster, 'compose' | 'variables' | 'standIn'> & {
   readonly containers: string[]
   readonly roles?: NodeRole[]
-} & Pick<RunningCluster, 'keepsData' | 'project'>
+} & Pick<RunningCluster, 'keepsData' | 'project' | 'variations'>
 
 /**
  * Returns the containers that clients call, followed by those in `--others` and those of the other services in

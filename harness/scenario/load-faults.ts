@@ -7,8 +7,6 @@ import type { Plan } from '../contracts/plan.ts'
 import { crashPointsPlan } from '../core/crash-points.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
-import { AIMED } from '../core/plan/aimed.ts'
-import { LOG_POINTS } from '../core/plan/log-points.ts'
 import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { INLINE } from '../core/plan/text.ts'
@@ -20,7 +18,7 @@ import { isInline, isPlanFile, type ParsedPlan, parsedPlan, parsePlanText, readP
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrustedCode, requireTrustedCommands } from '../plugins/trust.ts'
 import { storedKind } from '../run/store/store.ts'
-import { UNDRAWN, UNDRAWN_SWEEP } from './aimed-nemesis.ts'
+import { UNDRAWN } from './aimed-nemesis.ts'
 import { freeName, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { serviceStepsPlan } from './service-options.ts'
 import { shippedPlans } from './shipped-plans.ts'
@@ -83,6 +81,12 @@ export async function loadFaults(items: readonly string[], options: LoadOptions)
   return { own, plans, code: codeOf(own.keys(), loader.keptCode), planFiles }
 }
 
+/** Returns what `loadFaults` gives for a plan that is drawn from the seed, or no plan for any other item. */
+export function undrawnPlans(item: string): LoadedPlans {
+  const plan = UNDRAWN.get(item)
+  return new Map(plan && [[item, { request: { name: plan.name, from: item }, plan }]])
+}
+
 /** Returns the files that these `--nemesis` items name, and the fault family files that their plans list. No file is executed. */
 export function filesOfItems(items: readonly string[]): readonly string[] {
   return items.flatMap((item) => {
@@ -137,8 +141,8 @@ class Loader {
   async planOf(item: string): Promise<Found | undefined> {
     const value = valueOfItem(item)
     if (value !== undefined) return { plan: value }
-    if (item === AIMED) return { plan: UNDRAWN, from: item }
-    if (item === LOG_POINTS) return { plan: UNDRAWN_SWEEP, from: item }
+    const undrawn = UNDRAWN.get(item)
+    if (undrawn !== undefined) return { plan: undrawn, from: item }
     if (isInline(item)) return this.#inline(item)
     if (isPlanFile(item)) return this.#file(withoutLatest(item))
     const script = scriptOf(item)

@@ -6,6 +6,7 @@ import type { Schedule } from '../core/results/record.ts'
 import { type Risk, risksIn } from '../core/results/risks.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { SERVICE_STEPS } from '../core/service.ts'
+import type { Variations } from '../core/variations.ts'
 import { attachedSystem, commandWithoutSecrets, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
@@ -15,7 +16,7 @@ import { attachedBy } from './attach-option.ts'
 import { onFittingVersion, type VersionChoice, versionsToTry } from './choose-version.ts'
 import { withClientAsProducer } from './client-options.ts'
 import { leftOutForTime } from './default-faults.ts'
-import { type LoadedFaults, type LoadOptions, loadFaults } from './load-faults.ts'
+import { type LoadedFaults, type LoadOptions, loadFaults, undrawnPlans } from './load-faults.ts'
 import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
 import type { ResolvedScenario } from './parts.ts'
@@ -57,6 +58,10 @@ export type RunPreparer = {
   readonly system: System
   /** The user's plugins, families and plans, as they were loaded. */
   readonly code: readonly UserCode[]
+  /** What an exploration may vary, by the word of the system and of the compose file. */
+  readonly variations: Variations
+  /** Works like `draft`, with these options in place of the given ones. They must name no other workload, no file and no plan but a drawn one. */
+  draftWith(changes: ScenarioOptions): ResolvedScenario
   /**
    * Validates every option and returns a provisional scenario, without contacting the container engine. With `--nemesis
    * all`, it may therefore include faults that the engine's kernel cannot inject.
@@ -89,10 +94,15 @@ export async function loadRunPreparer(
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
   const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { ...copies, trustPlugins })
   const found = partsOfOptions(options, faults.own)
-  const resolved = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): ResolvedScenario => {
+  const resolved = (
+    chosen: ScenarioOptions,
+    seed: number,
+    refusals?: Refusals,
+    plans = faults.plans,
+  ): ResolvedScenario => {
     // List the fault types only now, since a suite may have loaded more plugins by its first run, and `--nemesis all` includes theirs.
     const parts = { ...found, families: familiesWith(faults.own), refusals }
-    return { ...parts, scenario: scenarioFromOptions(chosen, seed, faults.own, running, faults.plans, parts) }
+    return { ...parts, scenario: scenarioFromOptions(chosen, seed, faults.own, running, plans, parts) }
   }
   const isAll = asksForAll(options.nemesis ?? '')
   const prepareWith = (chosen: ScenarioOptions, seed: number, refusals?: Refusals): PreparedRun => {
@@ -116,6 +126,14 @@ export async function loadRunPreparer(
   return {
     system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
+    variations: { ...found.system.explore, ...running?.variations },
+    draftWith: (changes) =>
+      resolved(
+        { ...options, ...changes },
+        0,
+        undefined,
+        changes.nemesis ? undrawnPlans(changes.nemesis) : faults.plans,
+      ),
     draft: () => prepare(0).scenario,
     prepareOffline: (seed) => prepare(seed),
     prepare: async (seed, observer = {}) => prepare(seed, isAll ? await tryForAll(found.system, observer) : undefined),

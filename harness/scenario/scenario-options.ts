@@ -14,10 +14,11 @@ import type { NodeLimits } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { readFields, readOption, type TypedOptions } from '../core/option-rows.ts'
 import { duration, integer, malformed } from '../core/option-values.ts'
-import { LOG_POINTS } from '../core/plan/log-points.ts'
+import { isSweep } from '../core/plan/log-points.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
 import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
+import type { Variations } from '../core/variations.ts'
 import { familiesWith, type OwnNemeses } from '../plugins/load-nemeses.ts'
 import { type SystemOptions, systemAmong } from '../plugins/plugins-of-options.ts'
 import { workloadOfOption } from '../workloads/index.ts'
@@ -51,14 +52,16 @@ export type RunningCluster = {
   /** Every tested node has a volume in the compose file, so its data should survive a restart. */
   readonly keepsData?: true | undefined
   readonly project?: readonly (readonly [name: string, text: string])[] | undefined
+  /** What the compose file lets an exploration vary. */
+  readonly variations?: Variations | undefined
 }
 
 /** Looks up the system and the workload that the options name. `own` holds the fault families of the files that `--nemesis` names. */
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
-  const isSweep = options.nemesis?.trim() === LOG_POINTS
+  const sweeps = isSweep(options.nemesis?.trim())
   const workload =
-    options.workload === undefined ? defaultWorkload(system, isSweep) : workloadOfOption(system, options.workload)
+    options.workload === undefined ? defaultWorkload(system, sweeps) : workloadOfOption(system, options.workload)
   return partsWithService(
     partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer),
     options,

@@ -15,9 +15,10 @@ import { checkScenario } from '../scenario/check-scenario.ts'
 import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import { outcomeWord, type Search } from './bisect-text.ts'
 import { bisectVersions, type Certainty } from './bisection.ts'
-import { type CellRunner, cellRunner, runAsCell } from './cell-runner.ts'
+import { cellRunner, runAsCell } from './cell-runner.ts'
 import { type Cell, requireFitting } from './cells.ts'
 import type { CellRun } from './judged-run.ts'
+import type { CellRunner } from './runner-contract.ts'
 import { SEED_COUNT } from './seeds.ts'
 
 /** Every version gets the same seeds, which count up from `firstSeed`. */

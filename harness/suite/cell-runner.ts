@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { join } from 'node:path'
 import { type FormAttempts, firstOfWorst, foundIn, totalsOfForms } from '../../reports/form-attempts.ts'
 import { counted } from '../../reports/format.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
@@ -17,7 +17,7 @@ import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { hasServerFinding } from '../core/results/script-record.ts'
-import type { CellIdentity, JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
+import type { JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
 import { totalsOf } from '../core/results/totals.ts'
 import type { Scenario } from '../core/scenario.ts'
 import {
@@ -39,8 +39,8 @@ import type { Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
 import { executeKeepingViolation, finalIfRecorded, mayRetry, withoutRetry } from '../execute/recorded-before-error.ts'
 import { tryRisks } from '../execute/try-risks.ts'
-import { warnOfPassedRun, warnOfUnwritten, writePasteableReports } from '../execute/write-reports.ts'
-import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
+import { warnOfPassedRun, withReports } from '../execute/write-reports.ts'
+import { codeOf } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { withLostWrite } from '../run/judge/lost-write.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
@@ -55,45 +55,7 @@ import { withHiddenInCase, withHiddenInForm, withHiddenInRun } from './hidden-an
 import { type Asked, type CellRun, failureOfRun, failureOfScript, isKnown, judgedRun } from './judged-run.ts'
 import { warnOfUnknownNames } from './known-names.ts'
 import { crashFigures, figuresOfRun, operationsIn } from './run-figures.ts'
-
-export type CellContext = Observer & {
-  readonly out: string
-  /** The folder that CI uploads. If it is given, the commands on a run's page have paths from there. */
-  readonly root?: string
-  /**
-   * Decides whether a finished run's folder is kept. It is called at most once per run. By default the
-   * folder is kept.
-   */
-  readonly keeps?: (run: JudgedRun) => boolean
-}
-
-export type CellRunner = {
-  readonly system: System
-  readonly identity: CellIdentity
-  /** The user's source code that the cell needs. */
-  readonly code: readonly UserCode[]
-  /**
-   * A lower bound on the real time that one run of this cell takes. It is the least length of an ordinary run on
-   * real servers, and otherwise 0.
-   */
-  readonly leastMs: number
-  /** True if other runs on the machine could change the verdict, by lengthening an outage or by delaying a script. */
-  readonly runsAlone?: boolean
-  /** The length of the main phase, if the cell is an ordinary run. */
-  readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
-  /** If this entry of the suite runs a scripted scenario, the number of alternative scripts that it runs for that scenario. */
-  readonly forms?: number
-  /** True if only `ordeal suite` can repeat a failure, because the fault plan is a TypeScript object that no CLI option can name. */
-  readonly needsSuiteToRepeat?: boolean
-  /** The settings from the user's configuration files, if any. They can change while the suite entry's own options stay the same. */
-  readonly configured?: Scenario['settings']
-  /** Suite entries with the same value here need the same container images. */
-  readonly imagesKey: string
-  /** Gets the images that the cell's runs need, so that the caller can keep that out of its time limits. */
-  getImages(observer: Observer): Promise<unknown>
-  /** Runs the cell with one seed. Rejects with the errors of `executeRun`, or with the signal's reason. */
-  run(seed: number, context: CellContext): Promise<CellRun>
-}
+import type { CellContext, CellRunner } from './runner-contract.ts'
 
 /** Baselines know a cell by the size, the queue type and the default faults that it had before files could decide them. */
 const AS_IN_BASELINES = { keepsSize: true, ignoresProject: true } as const
@@ -114,6 +76,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     throw new UsageError('BAD_SUITE', `compose must name a file, not '${options.compose}'`, {
       hint: 'The runs of a suite cannot share a running project. Example: compose: ./compose.yaml',
     })
+  if (options.explore === true) return (await import('./exploration/draw-runner.ts')).drawRunner(options)
   const preparer = await loadPreparerWithRisks(asTyped(options))
   const offline = preparer.prepareOffline(0)
   const draft = offline.scenario
@@ -351,11 +314,6 @@ function imagesKeyOf(
   fallback?: object,
 ): string {
   return JSON.stringify([system, version, upgradeTo, image, fallback !== undefined])
-}
-
-function withReports(run: FinishedRun, root: string | undefined, observer: Observer): string {
-  warnOfUnwritten(run.directory, writePasteableReports(run, root && relative(root, run.directory)), observer)
-  return run.directory
 }
 
 function fingerprintOf({ runtime }: System, folders: readonly string[]): Pick<JudgedRun, 'fingerprint'> {

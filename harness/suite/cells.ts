@@ -215,9 +215,21 @@ function notInherited({ campaign, scenario }: CellOptions): readonly string[] {
   return scenario === undefined || takesAnyCluster(scenario) ? [] : OF_CLUSTER
 }
 
-function validFor({ campaign, scenario }: CellOptions): readonly string[] {
-  const kind = campaign === true ? 'campaign' : scenario === undefined ? 'run' : 'scenario'
-  return rowsIn(`${kind} cell`).map(({ key }) => key)
+const KIND_NAMES = {
+  campaign: 'a campaign',
+  exploration: 'an exploration',
+  run: 'a run',
+  scenario: 'a directed scenario',
+}
+
+function kindOf({ campaign, explore, scenario }: CellOptions): keyof typeof KIND_NAMES {
+  if (campaign === true) return 'campaign'
+  if (explore === true) return 'exploration'
+  return scenario === undefined ? 'run' : 'scenario'
+}
+
+function validFor(cell: CellOptions): readonly string[] {
+  return rowsIn(`${kindOf(cell)} cell`).map(({ key }) => key)
 }
 
 /**
@@ -228,8 +240,7 @@ export function requireFitting(options: CellOptions, cell: CellOptions = options
   const valid = validFor(cell)
   const unfit = Object.keys(options).find((option) => !valid.includes(option))
   if (unfit === undefined) return
-  const kind = cell.campaign === true ? 'a campaign' : cell.scenario === undefined ? 'a run' : 'a directed scenario'
-  throw new UsageError('UNKNOWN_OPTION', `${kind} has no option ${unfit}`, {
+  throw new UsageError('UNKNOWN_OPTION', `${KIND_NAMES[kindOf(cell)]} has no option ${unfit}`, {
     hint: `Valid values: ${valid.join(', ')}`,
   })
 }
@@ -242,12 +253,13 @@ const BARE = ['system', 'version', 'image', 'scenario', 'workload'] as const
  */
 function nameOf(all: CellOptions, own: CellOptions, axes: readonly string[]): string {
   const unnamed = ['seeds', 'plugin', 'standard'].filter((option) => !axes.includes(option))
-  const named: readonly string[] = [...BARE, 'nemesis', 'campaign', 'settings', 'known', ...unnamed]
+  const named: readonly string[] = [...BARE, 'nemesis', 'campaign', 'explore', 'settings', 'known', ...unnamed]
   const others = Object.fromEntries(Object.entries(own).filter(([option]) => !named.includes(option)))
   const parts = [
     ...BARE.flatMap((option) => byName(all[option]) ?? []),
     ...(all.nemesis === undefined ? [] : [nemesisLabel(all.nemesis)]),
     ...(all.campaign === true ? ['campaign'] : []),
+    ...(all.explore === true ? ['exploration'] : []),
     ...assignmentsOf(all.settings).toSorted(),
     ...optionWords(others).toSorted(),
   ]

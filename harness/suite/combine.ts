@@ -1,7 +1,9 @@
 /** Computes the result of a suite, by comparing the journals of its shards with the runs that the plan requires. */
 import { join } from 'node:path'
+import { counted } from '../../reports/format.ts'
 import { UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
+import { drawsIn, type ExplorationScope } from '../core/results/exploration.ts'
 import {
   type CellResult,
   OUTCOMES,
@@ -13,6 +15,7 @@ import {
   type TimedRun,
   worstStatus,
 } from '../core/results/suite-result.ts'
+import { combineDraws } from './exploration/combine-draws.ts'
 import type { CutOff, JournalEntry, SuiteJournal, SuiteOutline } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
@@ -22,6 +25,8 @@ const OUT_OF_TIME = 'the budget was too short'
  * run of its cell, plus `seconds`.
  */
 const HANG = { times: 3, seconds: 10 }
+/** A shard gives up on a cell after this many errors in a row, or more. */
+const FINAL_ERRORS = 2
 
 /**
  * One attempt to run a cell with a seed, and the shard journal that recorded it. `isReplaced` is true if that shard was
@@ -56,9 +61,14 @@ export function combine(journals: readonly [SuiteJournal, ...SuiteJournal[]], on
   const required = requiredRuns(plan.cells, shard.total)
   const parts = plan.cells.map((cell, i) => {
     const own = (required[i] ?? []).filter((run) => only === undefined || run.shard === only.index)
-    return combineCell(cell, own, byCell.get(i) ?? [], absences)
+    const combineIt = cell.explores === undefined ? combineCell : combineExploration
+    return combineIt(cell, own, byCell.get(i) ?? [], absences)
   })
-  const cells = parts.map(({ result }) => result).filter(({ runs, notRun }) => runs.length + notRun.length > 0)
+  const cells = parts
+    .map(({ result }) => result)
+    .filter(
+      ({ runs, notRun, exploration }) => runs.length + notRun.length > 0 || (exploration && drawsIn(exploration) > 0),
+    )
   const [startedAt] = journals.flatMap((each) => each.startedAt ?? []).sort()
   return {
     format: SUITE_FORMAT,
@@ -194,7 +204,7 @@ function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
 }
 
 function combineCell(
-  { name, line, seeds, rank: _, ...declared }: SuiteOutline['cells'][number],
+  { name, line, seeds, rank: _, explores: __, ...declared }: SuiteOutline['cells'][number],
   required: readonly RequiredRun[],
   made: readonly Made[],
   absences: Absences,
@@ -238,6 +248,47 @@ function combineCell(
     notRun,
   }
   return { result, disagreements, notes }
+}
+
+/** Draws without a conclusion are only counted. An exploration is unknown if they are the majority, and incomplete if errors ended it. */
+function combineExploration(
+  { name, line, seeds, rank: _, explores, ...declared }: SuiteOutline['cells'][number],
+  required: readonly RequiredRun[],
+  made: readonly Made[],
+  absences: Absences,
+): ReturnType<typeof combineCell> {
+  const entries = made.map(({ isReplaced: _, ...entry }) => entry)
+  const { runs, exploration } = combineDraws(explores as ExplorationScope, declared.known ?? {}, entries)
+  const draws = drawsIn(exploration)
+  const unbegun = required.find(({ seed }) =>
+    seed === undefined ? draws === 0 : !made.some((each) => each.seed === seed),
+  )
+  const why = finalErrorIn(made) ?? (unbegun && (absences.get(unbegun.shard) ?? OUT_OF_TIME))
+  const notRun = why === undefined ? [] : [{ why, seeds: [] }]
+  const isOpen = 2 * exploration.concluded < draws
+  const status = worstStatus([
+    ...runs.map((run) => run.status),
+    ...notRun.map(() => 'incomplete' as const),
+    ...(isOpen ? (['unknown'] as const) : []),
+  ])
+  return {
+    result: { name, line, drawsSeeds: seeds === undefined, ...declared, status, runs, notRun, exploration },
+    disagreements: isOpen
+      ? [`${name}: only ${exploration.concluded} of ${counted(draws, 'draw')} reached a conclusion`]
+      : [],
+    notes: [],
+  }
+}
+
+/** Returns the last error of a shard whose last draws all ended in errors. */
+function finalErrorIn(made: readonly Made[]): string | undefined {
+  for (const entries of Map.groupBy(made, ({ journal }) => journal).values()) {
+    const errors = entries
+      .slice(-FINAL_ERRORS)
+      .flatMap((entry) => ('error' in entry && !entry.isReplaced ? entry.error : []))
+    if (errors.length === FINAL_ERRORS) return errors.at(-1)
+  }
+  return undefined
 }
 
 function disagreement(a: Made & TimedRun, b: Made & TimedRun): string {

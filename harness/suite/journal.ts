@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
 import { parseFile } from '../core/file-schema.ts'
+import { drawSchema, type ExplorationScope, scopeSchema } from '../core/results/exploration.ts'
 import {
   type CellIdentity,
   type KnownAnomalies,
@@ -38,6 +39,7 @@ export type SuiteOutline = {
     readonly identity?: CellIdentity
     readonly known?: KnownAnomalies
     readonly expect?: string
+    readonly explores?: ExplorationScope
   }[]
   readonly leftOut?: readonly string[]
 }
@@ -59,7 +61,7 @@ export type JournalEntry = { readonly cell: number; readonly seed: number } & (
   | TimedRun
   // `mayRetry` marks an environment error. If a later attempt at the same seed reaches a verdict, that verdict counts
   // instead.
-  | { readonly error: string; readonly mayRetry?: boolean }
+  | { readonly error: string; readonly mayRetry?: boolean; readonly seconds?: number }
   | CutOff
 )
 
@@ -100,6 +102,7 @@ const headingSchema = v.object({
         seeds: v.exactOptional(v.array(whole)),
         identity: v.exactOptional(identitySchema),
         expect: v.exactOptional(v.string()),
+        explores: v.exactOptional(scopeSchema),
         known: v.exactOptional(v.record(v.string(), v.string())),
       }),
     ),
@@ -157,10 +160,17 @@ const lineSchema = v.union([
     figures: v.exactOptional(figuresSchema),
     guarantees: v.exactOptional(v.string()),
     fingerprint: v.exactOptional(v.string()),
+    draw: v.exactOptional(drawSchema),
     folder: v.exactOptional(v.string()),
     seconds: v.number(),
   }),
-  v.object({ cell: whole, seed: whole, error: v.string(), mayRetry: v.exactOptional(v.boolean()) }),
+  v.object({
+    cell: whole,
+    seed: whole,
+    error: v.string(),
+    mayRetry: v.exactOptional(v.boolean()),
+    seconds: v.exactOptional(v.number()),
+  }),
   v.object({
     cell: whole,
     seed: whole,

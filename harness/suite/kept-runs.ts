@@ -1,5 +1,6 @@
 /** Decides which runs of a suite keep their folders. Shards cannot talk to each other, so each gets a fixed share of the limits. */
 import { withLongestOutage } from '../../reports/suite/run-table.ts'
+import type { DrawRecord } from '../core/results/exploration.ts'
 import { type JudgedRun, outageNsOf, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import type { JournalEntry, SuiteJournal } from './journal.ts'
 
@@ -7,12 +8,33 @@ import type { JournalEntry, SuiteJournal } from './journal.ts'
 export const KEPT = { passed: 3, failed: 10, unknown: 10, known: 3 }
 
 /** The number of a cell's runs of each outcome in this shard so far, their longest outage, and the names of their crashes. */
-export type OutcomeCounts = typeof KEPT & { outageNs: number; crashes?: readonly string[] }
+export type OutcomeCounts = typeof KEPT & { outageNs: number; crashes?: readonly string[]; draws?: KeptDraws }
+
+/** How many folders an exploration has kept for each finding and for each reason that left a run open, and their size. */
+type KeptDraws = { readonly counts: { readonly [label: string]: number }; readonly bytes: number }
+
+/** An exploration always keeps the first run of a finding. It keeps further ones only within these limits, so that a night fits into 5 GB. */
+const DRAWS_KEPT = { ofFinding: 3, bytes: 2e9 }
 
 export function countRun(seen: OutcomeCounts, run: JudgedRun): void {
   seen[outcomeOfRun(run)] += 1
   seen.outageNs = Math.max(seen.outageNs, outageNsOf(run))
   seen.crashes = [...new Set([...(seen.crashes ?? []), ...crashNames(run)])]
+  if (run.draw === undefined || run.folder === undefined || run.draw.followedUp !== undefined) return
+  const { counts = {}, bytes = 0 } = seen.draws ?? {}
+  const added = labelsOf(run.draw).map((label) => [label, (counts[label] ?? 0) + 1])
+  seen.draws = { counts: { ...counts, ...Object.fromEntries(added) }, bytes: bytes + run.draw.bytes }
+}
+
+/** A finding under promised conditions is worth more than the same one under others. */
+function labelsOf({ findings, doubt }: DrawRecord): readonly string[] {
+  const found = findings.map(({ name, unspecified }) => (unspecified === undefined ? name : `${name}, unspecified`))
+  return doubt === undefined && found.length > 0 ? found : [...found, `no finding, ${doubt?.code ?? 'valid'}`]
+}
+
+function isDrawKept(draw: DrawRecord, { counts = {}, bytes = 0 }: Partial<KeptDraws>, shards: number): boolean {
+  const hasRoom = draw.findings.length > 0 && bytes + draw.bytes <= DRAWS_KEPT.bytes / shards
+  return labelsOf(draw).some((label) => (counts[label] ?? 0) < (hasRoom ? DRAWS_KEPT.ofFinding : 1))
 }
 
 function crashNames({ figures }: JudgedRun): readonly string[] {
@@ -23,6 +45,7 @@ function crashNames({ figures }: JudgedRun): readonly string[] {
 export type KeptRuns = { readonly seen: OutcomeCounts; readonly shard: Shard; readonly firstShard: number }
 
 export function isKept(run: JudgedRun, { seen, shard: { index, total }, firstShard }: KeptRuns): boolean {
+  if (run.draw !== undefined) return isDrawKept(run.draw, seen.draws ?? {}, total)
   const outcome = outcomeOfRun(run)
   const share = Math.ceil((KEPT[outcome] - ((index - firstShard + total) % total)) / total)
   // No other shard may have seen this anomaly or this warning, so a shard without a share keeps one too.
@@ -37,11 +60,11 @@ function isIrreplaceable({ status, fingerprint }: JudgedRun): boolean {
   return status !== 'passed' && fingerprint === undefined
 }
 
-/** Returns the runs that the shards have kept beyond the limits. A directed scenario stays, because its shard's page links to it. */
+/** Returns the runs that the shards have kept beyond the limits. Directed scenarios and draws stay, because pages link to them. */
 export function surplusOf(journals: readonly SuiteJournal[]): ReadonlySet<JournalEntry> {
   const runs = journals.flatMap(({ attempts }) => attempts.filter((attempt) => 'status' in attempt))
   const kept = runs
-    .filter((run) => run.folder && !run.guarantees && !isIrreplaceable(run))
+    .filter((run) => run.folder && !run.guarantees && !run.draw && !isIrreplaceable(run))
     .sort((a, b) => a.seed - b.seed)
   const groups = Map.groupBy(kept, (run) => [run.cell, outcomeOfRun(run), run.found, crashNames(run)].join())
   return new Set(

@@ -3,8 +3,10 @@ import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { withSuiteLink } from '../../reports/html/document.ts'
 import { codeQualityReport } from '../../reports/suite/annotations.ts'
+import { analysisPage } from '../../reports/suite/exploration/page.ts'
 import { suiteJunit } from '../../reports/suite/junit.ts'
-import { suitePage } from '../../reports/suite/page.ts'
+import { type SuitePageOptions, suitePage } from '../../reports/suite/page.ts'
+import { analysesOf } from '../../reports/suite/rows.ts'
 import { suiteSummary } from '../../reports/suite/summary.ts'
 import { INDEX_FILE } from '../../reports/write-index.ts'
 import { writeWhole } from '../../reports/write-whole.ts'
@@ -19,8 +21,7 @@ export const RESULT_FILE = 'result.json'
 
 const REPORTS = {
   [RESULT_FILE]: resultJson,
-  [INDEX_FILE]: (result: SuiteResult, out: string) =>
-    suitePage(result, { command: commandOfPages(), filesOf: keptFilesIn(out) }),
+  [INDEX_FILE]: (result: SuiteResult, out: string) => suitePage(result, pageOptions(out)),
   'junit.xml': suiteJunit,
   'summary.md': pasteableSummary,
   'code-quality.json': codeQualityReport,
@@ -32,10 +33,20 @@ const REPORTS = {
  */
 const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
   [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,
-  [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> suite</,
+  [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> (suite|analysis)</,
   'junit.xml': /^<!-- ordeal suite -->/m,
   'summary.md': /^## [✓✗?!] .*: (passed|failed|unknown|incomplete)\r?\n/,
   'code-quality.json': /^\[\]\s*$|"check_name": "ordeal"/,
+}
+
+function pageOptions(out: string): SuitePageOptions {
+  return { command: commandOfPages(), filesOf: keptFilesIn(out) }
+}
+
+/** Returns the pages of explorations that are in this folder, with the pattern that shows who wrote them. */
+function analysesIn(out: string): { readonly [file: string]: RegExp } {
+  const files = existsSync(out) ? globSync('analysis-[0-9]*.html', { cwd: out }) : []
+  return Object.fromEntries(files.map((file) => [file, SIGNATURES[INDEX_FILE]]))
 }
 
 export function resultJson(result: SuiteResult): string {
@@ -52,7 +63,7 @@ export function baselineFile(baseline: string): string {
 
 /** Throws UsageError FOREIGN_FILES if a report would replace a file that no suite wrote. */
 export function refuseUnrelatedFiles(out: string): void {
-  const unrelated = Object.entries(SIGNATURES).flatMap(([file, signature]) =>
+  const unrelated = Object.entries({ ...SIGNATURES, ...analysesIn(out) }).flatMap(([file, signature]) =>
     isUnrelated(join(out, file), signature) ? file : [],
   )
   if (unrelated.length === 0) return
@@ -75,7 +86,7 @@ function isUnrelated(path: string, signature: RegExp): boolean {
  */
 export function removeReports(out: string): void {
   refuseUnrelatedFiles(out)
-  for (const path of Object.keys(REPORTS).map((file) => join(out, file)))
+  for (const path of Object.keys({ ...REPORTS, ...analysesIn(out) }).map((file) => join(out, file)))
     if (existsSync(path)) rmSync(path, { force: true })
 }
 
@@ -96,7 +107,11 @@ export function writeResultFiles(
       warnOfUnwritten(folder, [{ file, message: messageOf(error) }], observer)
     }
   }
-  for (const [file, report] of Object.entries(REPORTS)) write(out, file, () => report(result, out))
+  const analyses = analysesOf(result).map(
+    ({ cell, page }) => [page, () => analysisPage(result, cell, pageOptions(out))] as const,
+  )
+  for (const [file, report] of Object.entries({ ...REPORTS, ...Object.fromEntries(analyses) }))
+    write(out, file, () => report(result, out))
   for (const cwd of shards)
     for (const file of globSync(['*/*/report.html', 'guarantees-*.html'], { cwd }))
       write(cwd, file, (path) =>

@@ -3,6 +3,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '../../reports/format.ts'
+import { drawText } from '../../reports/suite/exploration/sentences.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
@@ -22,6 +23,8 @@ import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 
 /** After this many passes of one configuration, a run gets a chart only if its folder is kept, so that suite results stay small. */
 const CHARTS_MAX = 1_000
+/** While a job is free, the scheduler is asked this often whether the machine has room for it. */
+const ROOM_POLL_MS = 2_000
 
 /**
  * The command that a report prints for repeating one run has this `--out` folder, so that it does not overwrite the
@@ -30,7 +33,10 @@ const CHARTS_MAX = 1_000
 const REPEAT_OUT = 'runs/repeat'
 
 /** One run as plain data, which another process can make. */
-export type RunTask = Pick<SuiteTurn, 'cell' | 'seed'> & { readonly out: string; readonly keeping: KeptRuns }
+export type RunTask = Pick<SuiteTurn, 'cell' | 'seed' | 'followUp'> & {
+  readonly out: string
+  readonly keeping: KeptRuns
+}
 
 export type Execution = ReadySuite & {
   readonly shard?: Shard
@@ -131,23 +137,35 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     signal.throwIfAborted()
     if (onEntry) onEntry(attempt)
     else appendToJournal(directory, attempt)
+    cells[turn.cell]?.exploration?.guide.note(attempt)
     scheduler.finish(turn, ending, budget.nowMs)
     running.delete(turn)
     if ('error' in attempt) onMessage?.(`! ${label}: ${attempt.error.split('\n')[0]}`)
     if (!('status' in attempt)) return
-    done += 1
+    if (turn.followUp === undefined) done += 1
     countRun(seen, attempt)
-    const outcome = outcomeOfRun(attempt)
-    if (seen[outcome] <= KEPT[outcome])
+    if (isAnnounced(attempt, seen[outcomeOfRun(attempt)]))
       onMessage?.(`${progressText(label, attempt, execution)}, ${attempt.seconds.toFixed(1)} s`)
   }
-  // The clock cannot stand still while other runs are under way, so several jobs get all images first.
-  if (scheduler.jobs > 1) for (const cell of scheduler.cellsWithWork) await imagesOf(cell, observer).catch(() => {})
+  // The clock cannot stand still while other runs are under way, so several jobs get all images first. An exploration learns from
+  // that which seeds it must skip.
+  for (const cell of scheduler.cellsWithWork)
+    if (scheduler.jobs > 1 || cells[cell]?.exploration) await imagesOf(cell, observer).catch(() => {})
   for (let turn = scheduler.next(0); turn !== undefined || running.size > 0; ) {
-    if (turn === undefined) await Promise.race(running.values())
+    if (turn === undefined) await firstOf(running.values(), running.size < scheduler.jobs)
     else running.set(turn, take(turn))
     turn = budget.isSpent ? undefined : scheduler.next(budget.nowMs)
   }
+}
+
+/** Waits until one of the runs ends. With `polls`, it waits no longer than until the scheduler should be asked again. */
+async function firstOf(runs: Iterable<Promise<unknown>>, polls: boolean): Promise<void> {
+  await Promise.race([...runs, ...(polls ? [sleep(ROOM_POLL_MS, undefined, { ref: false })] : [])])
+}
+
+/** `alike` counts the cell's runs with the same outcome, including this one. Each draw of an exploration is another test. */
+export function isAnnounced(run: JudgedRun, alike: number): boolean {
+  return run.draw !== undefined || alike <= KEPT[outcomeOfRun(run)]
 }
 
 /** Gets each image once. A later run retries a failed pull, but not a failed build, which would take minutes outside the budget. */
@@ -169,6 +187,7 @@ export function progressText(
 ): string {
   const run = (excuse?.(attempt) ?? attempt) as JudgedRun
   const outcome = outcomeOfRun(run)
+  if (run.draw !== undefined) return `${STATUS_SYMBOL[outcome]} ${label}: ${drawText(run.draw)}`
   const what = outcome === 'known' ? `known ${run.found?.join(', ')}` : (run.failure?.kind ?? run.verdict)
   const doubt = run.isUndecided ? ', but a check is undecided' : ''
   const note = run.excusedBy === undefined ? '' : ` (excused by the baseline's cell '${run.excusedBy}'${doubt})`
@@ -178,15 +197,12 @@ export function progressText(
 /** Makes a run in this process. */
 export function runHere(
   cells: readonly ReadyCell[],
-  { cell, seed, out, keeping }: RunTask,
+  { cell, seed, followUp, out, keeping }: RunTask,
   observer: Observer,
 ): Promise<CellRun> {
-  return (cells[cell] as ReadyCell).run(seed, {
-    ...observer,
-    out,
-    root: dirname(out),
-    keeps: (run) => isKept(run, keeping),
-  })
+  const runner = cells[cell] as ReadyCell
+  const context = { ...observer, out, root: dirname(out), keeps: (run: JudgedRun) => isKept(run, keeping) }
+  return followUp && runner.exploration ? runner.exploration.followUp(followUp, context) : runner.run(seed, context)
 }
 
 function isFailedBuild(error: unknown): boolean {
@@ -194,13 +210,13 @@ function isFailedBuild(error: unknown): boolean {
 }
 
 async function runTurn(
-  { cell, seed }: SuiteTurn,
+  { cell, seed, followUp }: SuiteTurn,
   keeping: KeptRuns,
   { cells, directory, command, pages, runInJob }: Execution & { readonly pages: GuaranteePages },
   observer: Abortable,
   images: Promise<unknown>,
 ): Promise<{ readonly attempt: JournalEntry; readonly ending: TurnResult }> {
-  const { name, options, system, needsSuiteToRepeat } = cells[cell] as ReadyCell
+  const { name, options, system, needsSuiteToRepeat, exploration } = cells[cell] as ReadyCell
   const run = runInJob ?? runHere.bind(undefined, cells)
   const startMs = performance.now()
   const seconds = () => Math.round(performance.now() - startMs) / 1000
@@ -220,14 +236,16 @@ async function runTurn(
       forms,
       figures: { chart, ...figures } = {},
       ...judged
-    } = await run({ cell, seed, out: directory, keeping }, { ...observer, onBegun })
+    } = await run({ cell, seed, ...(followUp && { followUp }), out: directory, keeping }, { ...observer, onBegun })
     // A simulation redone because a fault never took effect replays only from its folder. Users may lack that, so print the suite command.
     const hasRestarted = system.runtime === 'sim' && starts > 1
     const needsSuite = needsSuiteToRepeat === true || isSystem(options.system) || hasRestarted
     const attempt = {
       cell,
       ...judged,
-      ...(failure && { failure: { ...failure, ...(needsSuite && { repeat }), suiteCommand: repeat } }),
+      ...(failure && {
+        failure: { ...failure, ...(needsSuite && { repeat }), ...(!exploration && { suiteCommand: repeat }) },
+      }),
       ...(folder && { folder: relative(directory, folder) }),
       ...(forms && { guarantees: pages.add(options, forms, observer) }),
       figures: { ...figures, ...(chart && (folder !== undefined || keeping.seen.passed < CHARTS_MAX) && { chart }) },
@@ -240,7 +258,13 @@ async function runTurn(
       return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
     }
     return {
-      attempt: { cell, seed, error: errorForReport(error), mayRetry: mayRetry(error) },
+      attempt: {
+        cell,
+        seed,
+        error: errorForReport(error),
+        mayRetry: mayRetry(error),
+        ...(exploration && { seconds: seconds() }),
+      },
       ending: mayRetry(error) ? 'environment error' : 'other error',
     }
   }

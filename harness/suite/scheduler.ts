@@ -4,6 +4,7 @@
  * suite.
  */
 import type { Shard } from '../core/results/suite-result.ts'
+import type { Exploring, FollowUpOrder } from './runner-contract.ts'
 import { drawnSeed, RUNS_MAX } from './seeds.ts'
 import { type DealtCell, inOrderOfShard, requiredRuns } from './shard.ts'
 
@@ -18,10 +19,16 @@ export type ScheduleOptions = {
   readonly firstSeed: number
   /** The most runs that may be under way at once. */
   readonly jobs?: number
+  /** If given, a run begins beside others only while this returns true. It gets the number of runs under way. */
+  readonly hasRoom?: (running: number) => boolean
 }
 
 /** `leastMs` is the minimum time that a run of the cell takes. */
-type ScheduledCell = DealtCell & { readonly leastMs: number; readonly runsAlone?: boolean }
+type ScheduledCell = DealtCell & {
+  readonly leastMs: number
+  readonly runsAlone?: boolean
+  readonly exploration?: Pick<Exploring, 'guide'>
+}
 
 export type SuiteTurn = {
   readonly cell: number
@@ -29,6 +36,8 @@ export type SuiteTurn = {
   /** The number of earlier attempts at this seed, all of which ended in an error. */
   readonly errors: number
   readonly startMs: number
+  /** If present, the turn makes no new run of an exploration, but follows up a finding of this seed. */
+  readonly followUp?: FollowUpOrder
 }
 
 export type TurnResult = 'verdict' | 'environment error' | 'other error'
@@ -48,6 +57,8 @@ type Progress = ScheduledCell & {
   notBeforeMs: number
 }
 
+/** After this many seeds in a row that an exploration would rather skip, it takes the next. */
+const AVOIDED_MAX = 20
 const FIRST_PAUSE_MS = 1_000
 const LONGEST_PAUSE_MS = 60_000
 
@@ -59,12 +70,14 @@ export class Scheduler {
   #turns = 0
 
   constructor(cells: readonly ScheduledCell[], options: ScheduleOptions) {
-    const { shard, firstSeed } = options
+    const { shard, firstSeed, budgetMs } = options
     const required = requiredRuns(cells, shard.total)
     this.#options = options
     this.#cells = cells.map((given, cell) => {
+      // An exploration with a budget chooses even its first seed.
+      const choosesSeeds = given.exploration !== undefined && given.seeds === undefined && budgetMs !== undefined
       const waiting = (required[cell] ?? [])
-        .filter((run) => run.shard === shard.index)
+        .filter((run) => run.shard === shard.index && !choosesSeeds)
         .map(({ seed = drawnSeed(shard, firstSeed, 0) }) => ({ seed, errors: 0 }))
         .reverse()
       return {
@@ -110,9 +123,10 @@ export class Scheduler {
    * The start is in the future if all remaining cells are pausing after an error.
    */
   next(nowMs: number): SuiteTurn | undefined {
-    const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1 } = this.#options
+    const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1, hasRoom } = this.#options
     const busy = this.#cells.filter(({ running }) => running > 0)
-    if (busy.reduce((sum, { running }) => sum + running, 0) >= jobs) return undefined
+    const underWay = busy.reduce((sum, { running }) => sum + running, 0)
+    if (underWay >= jobs || (hasRoom?.(underWay) === false && underWay > 0)) return undefined
     // Runs under way count too, and one that is alone uses the time of all jobs.
     const usedMs = (cell: Progress) =>
       (cell.spentMs + cell.running * (expectedMs(cell) || 1)) * (cell.runsAlone ? jobs : 1)
@@ -128,15 +142,16 @@ export class Scheduler {
     if (busy.some(({ runsAlone }) => runsAlone || chosen.runsAlone)) return undefined
     chosen.running += 1
     this.#turns += 1
-    const run = chosen.waiting.pop() ?? { seed: this.#draw(chosen), errors: 0 }
+    const run = chosen.waiting.pop() ?? { ...this.#choose(chosen, budgetMs - startOf(chosen)), errors: 0 }
     return { ...run, cell: chosen.cell, startMs: startOf(chosen) }
   }
 
   /** Records how a run ended. Only a run that ended in an environment error is queued for a retry. */
-  finish({ cell, seed, errors, startMs }: SuiteTurn, ending: TurnResult, nowMs: number): void {
+  finish({ cell, seed, errors, startMs, followUp }: SuiteTurn, ending: TurnResult, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.running -= 1
     progress.spentMs += nowMs - startMs
+    if (followUp !== undefined) return
     if (ending === 'verdict') {
       progress.verdicts += 1
       progress.verdictsMs += nowMs - startMs
@@ -148,9 +163,21 @@ export class Scheduler {
       progress.errorsInRow += 1
       progress.lastErrorMs = nowMs
     }
-    if (ending === 'other error' || errors >= this.#options.retries) return
+    // To an exploration that draws its seeds, the next one is worth as much as this one.
+    const isReplaceable =
+      progress.exploration !== undefined && this.#options.budgetMs !== undefined && progress.seeds === undefined
+    if (ending === 'other error' || errors >= this.#options.retries || isReplaceable) return
     progress.waiting.push({ seed, errors: errors + 1 })
     progress.notBeforeMs = nowMs + Math.min(FIRST_PAUSE_MS * 5 ** errors, LONGEST_PAUSE_MS)
+  }
+
+  #choose(progress: Progress, leftMs: number): Pick<SuiteTurn, 'seed' | 'followUp'> {
+    const guide = progress.exploration?.guide
+    const followUp = guide?.nextFollowUp(leftMs, this.#options.budgetMs ?? 0)
+    if (followUp !== undefined) return { seed: followUp.run.seed, followUp }
+    let seed = this.#draw(progress)
+    for (let avoided = 0; avoided < AVOIDED_MAX && guide?.avoids(seed, leftMs); avoided++) seed = this.#draw(progress)
+    return { seed }
   }
 
   #draw(progress: Progress): number {

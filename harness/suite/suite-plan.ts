@@ -9,19 +9,22 @@ import { unknownName } from '../core/nearest.ts'
 import { duration } from '../core/option-values.ts'
 import { ordealVersion } from '../execute/version.ts'
 import { byName } from './cell-options.ts'
-import { type CellRunner, cellRunner } from './cell-runner.ts'
+import { cellRunner } from './cell-runner.ts'
 import { type Cell, expandSuite, type ValuePath } from './cells.ts'
 import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from './ci-variables.ts'
 import type { SuiteOutline } from './journal.ts'
+import type { CellRunner } from './runner-contract.ts'
 import { parseSeeds } from './seeds.ts'
 import { ranked } from './shard.ts'
-import { readSuiteFile, withPathsFromHere } from './suite-file.ts'
+import { readSuiteFile, type SuiteFile, withPathsFromHere } from './suite-file.ts'
 
 export type SuitePlanOptions = {
   readonly time?: string
   readonly seeds?: string
   readonly only?: string
   readonly budget?: string
+  /** The suite itself, if it has no file. Its paths begin in the working folder. */
+  readonly definition?: object
 }
 
 export type ReadyCell = Cell & CellRunner & { readonly rank: number }
@@ -33,16 +36,18 @@ export type ReadySuite = {
   readonly warnings: readonly string[]
 }
 
-export async function planSuite(path: string, { time, seeds, only, budget }: SuitePlanOptions): Promise<ReadySuite> {
+export async function planSuite(path: string, options: SuitePlanOptions): Promise<ReadySuite> {
+  const { time, seeds, only, budget } = options
   // Check --time and --seeds before the suite's file is read, so that their errors are not reported as errors of the
   // file.
   if (time !== undefined) duration('time', time)
   if (seeds !== undefined) parseSeeds(seeds)
-  const { definition, code, lineOf } = await readSuiteFile(path)
+  const { definition, code, lineOf } = options.definition ? withoutFile(options.definition) : await readSuiteFile(path)
   const atLine = async <Value>(place: ValuePath, about: string, act: () => Value): Promise<Awaited<Value>> => {
     try {
       return await act()
     } catch (error) {
+      if (options.definition !== undefined) throw error
       // An error in an inline plan already names its line, so it is rethrown unchanged.
       if (!(error instanceof UsageError) || (error.code === 'PLAN_MISTAKE' && error.facts['file'] === path)) throw error
       const { message, hint, facts } = error
@@ -92,14 +97,20 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Sui
   }
 }
 
+function withoutFile(definition: object): SuiteFile {
+  return { definition, code: [], lineOf: () => 1 }
+}
+
 /** Guesses the time of a run. A cluster or a directed script takes about 20 s, and a simulation is about 50 times as fast. */
 function guessedMs({ system, length, forms = 1 }: CellRunner): number {
   return (forms * 20_000 + (length?.timeMs ?? 0)) / (system.runtime === 'sim' ? 50 : 1)
 }
 
-function outlineOf({ name, rank, identity, seeds, options }: ReadyCell, line: number): SuiteOutline['cells'][number] {
-  const { known, expect } = options
-  return { name, line, rank, identity, ...(known && { known }), ...(expect && { expect }), ...(seeds && { seeds }) }
+function outlineOf(cell: ReadyCell, line: number): SuiteOutline['cells'][number] {
+  const { name, rank, identity, seeds, exploration } = cell
+  const { known, expect } = cell.options
+  const asked = { ...(known && { known }), ...(expect && { expect }), ...(seeds && { seeds }) }
+  return { name, line, rank, identity, ...asked, ...(exploration && { explores: exploration.scope }) }
 }
 
 /** Returns the cell whose name is `only`, or else all cells whose names contain that text. */

@@ -15,7 +15,7 @@ import type { Observer } from '../execute/observer.ts'
 import { pasteable } from '../execute/pasteable.ts'
 import { inLines } from '../runtime/start.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
-import type { CellRunner } from '../suite/cell-runner.ts'
+import type { CellRunner } from '../suite/runner-contract.ts'
 
 export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'

@@ -18,15 +18,16 @@ const PROVOKERS: readonly Provoker[] = [
   { cause: 'return', fault: { family: 'partition', victim: 'one' }, failovers: 2, needsLeader: false },
 ]
 
-export function sweepPlan({ paceMs, moments, families }: AimSetting): FaultPlan {
+export function sweepPlan({ paceMs, moments, families }: AimSetting, cutsPower: boolean = false): FaultPlan {
   const has = (type: string) => families.some((family) => family.type === type)
   const provokers = PROVOKERS.filter(({ fault }) => fault === undefined || has(fault.family))
-  const uses = [...new Set(['hold', ...provokers.flatMap(({ fault }) => fault?.family ?? [])])]
+  const atLines = cutsPower ? ['hold', 'power'] : ['hold']
+  const uses = [...new Set([...atLines, ...provokers.flatMap(({ fault }) => fault?.family ?? [])])]
   return {
     name: LOG_POINTS,
     isAimed: true,
     body: [],
     uses,
-    sweep: { paceMs, moments, provokers, mayKill: has('kill') },
+    sweep: { paceMs, moments, provokers, mayKill: has('kill'), ...(cutsPower && { cutsPower }) },
   }
 }

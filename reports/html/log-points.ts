@@ -18,10 +18,21 @@ const CAUSES: { readonly [cause in Provocation]: string } = {
   return: "a node's absence",
 }
 
-const COLUMNS: readonly Column<TriedLine>[] = [
+const OF_LINE: readonly Column<TriedLine>[] = [
   { head: 'Kind of line', isRowHeader: true, cell: ({ name }) => html`<code>${clipped(name, 200)}</code>` },
   { head: 'Comes with', cell: ({ cause }) => CAUSES[cause] },
-  { head: 'Holds', isNumber: true, cell: holdsCell },
+]
+const MISSES: Column<TriedLine> = { head: 'Misses', isNumber: true, cell: ({ misses }) => count(misses) }
+
+const POWER_COLUMNS: readonly Column<TriedLine>[] = [
+  ...OF_LINE,
+  { head: 'Power losses', isNumber: true, cell: (line) => hitsCell(line.kills, line) },
+  MISSES,
+]
+
+const COLUMNS: readonly Column<TriedLine>[] = [
+  ...OF_LINE,
+  { head: 'Holds', isNumber: true, cell: (line) => hitsCell(line.holds, line) },
   {
     head: 'Another led',
     title: 'The holds after which a node was seen to lead that was neither held nor known to lead before',
@@ -29,15 +40,16 @@ const COLUMNS: readonly Column<TriedLine>[] = [
     cell: ({ leaderChanges }) => count(leaderChanges),
   },
   { head: 'Kills', isNumber: true, cell: ({ kills }) => count(kills) },
-  { head: 'Misses', isNumber: true, cell: ({ misses }) => count(misses) },
+  MISSES,
 ]
 
 export function logPointSection({ logPoints }: RunRecord): Content {
   if (logPoints === undefined || logPoints.kinds.length === 0) return undefined
+  const { kinds, cutsPower } = logPoints
   const body = ownLines(
-    html`<p>Ordeal held a thread ${sweepSummary(logPoints)}.</p>`,
+    html`<p>Ordeal ${cutsPower ? 'cut the power' : 'held a thread'} ${sweepSummary(logPoints)}.</p>`,
     details('Each kind of line, the rarest first', [
-      scrollable('Table of the kinds of line', table(COLUMNS, logPoints.kinds)),
+      scrollable('Table of the kinds of line', table(cutsPower ? POWER_COLUMNS : COLUMNS, kinds)),
       note(
         'In a miss, the line did not come when ordeal provoked it, its fault was not confirmed, or another fault hit the same node.',
       ),
@@ -46,6 +58,6 @@ export function logPointSection({ logPoints }: RunRecord): Content {
   return card('log-points', 'Log lines', body)
 }
 
-function holdsCell(line: TriedLine): Content {
-  return line.holds > 0 ? count(line.holds) : tag('unknown', isMissed(line) ? 'missed' : 'not tried')
+function hitsCell(hits: number, line: TriedLine): Content {
+  return hits > 0 ? count(hits) : tag('unknown', isMissed(line) ? 'missed' : 'not tried')
 }

@@ -33,7 +33,7 @@ export function failureCard(row: FailureRow, { number, file, command, picture }:
   return html`<div class="finding" data-results="${status}" data-seed="${row.seeds.join()}">${body}</div>`
 }
 
-function commandBox(id: string, label: string, command: string, folder?: string): Markup {
+export function commandBox(id: string, label: string, command: string, folder?: string): Markup {
   const copy = html`<button type="button" class="live" data-copy="${id}" aria-describedby="${id}-label">Copy</button>`
   const path = folder !== undefined && html` data-folder="${addressOf(folder)}"`
   const code = html`<code id="${id}" aria-labelledby="${id}-label" role="group"${path}>${command}</code>`

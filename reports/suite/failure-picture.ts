@@ -6,6 +6,7 @@ import type { ScriptRecord } from '../../harness/core/results/script-record.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { faultViews } from '../fault-view.ts'
 import { pictures } from '../html/banner.ts'
+import { note } from '../html/blocks.ts'
 import { causePicture } from '../html/cause.ts'
 import { CHART_STYLE } from '../html/charts/chart-style.ts'
 import { INSIDE_STYLE } from '../html/inside/inside-style.ts'
@@ -16,6 +17,7 @@ import { RAFT_STYLE } from '../html/raft/raft-style.ts'
 import { stepper } from '../html/script/stepper.ts'
 import { STEPPER_STYLE } from '../html/script/stepper-style.ts'
 import { TRANSACTION_STYLE } from '../html/transactions.ts'
+import { addressOf } from './run-table.ts'
 
 export const PICTURE_STYLES: readonly Markup[] = [
   CHART_STYLE,
@@ -31,6 +33,21 @@ export type KeptFiles = { readonly record: RunRecord | ScriptRecord; readonly hi
 
 /** `kind` names the failure, `number` is its place on the page, and `report` is the address of the run's own page. */
 type PicturePlace = { readonly kind: string; readonly number: number; readonly report: string }
+
+/** A picture only explains, so a page is written without one that fails. */
+export function pictureIfKept(
+  { folder, kind }: { readonly folder: string | undefined; readonly kind: string },
+  number: number,
+  filesOf: ((folder: string) => KeptFiles | undefined) | undefined,
+): Markup | undefined {
+  if (folder === undefined) return undefined
+  try {
+    const files = filesOf?.(folder)
+    return files && failurePicture(files, { kind, number, report: addressOf(`${folder}/report.html`) })
+  } catch {
+    return note('The picture is missing, because the files of this run cannot be read.')
+  }
+}
 
 export function failurePicture({ record, history }: KeptFiles, { kind, number, report }: PicturePlace): Markup {
   if ('facts' in record)

@@ -4,6 +4,7 @@
  */
 import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
 import { attribute, caseLines, countAttributes, type JunitCase } from '../junit.ts'
+import { explorationCases } from './exploration/junit-cases.ts'
 import { failureText, firstOf, notCheckedLines, secondsOf, seedLabel, suiteTitle, totalsOfRuns } from './rows.ts'
 
 /** If a cell has more seeds than this, all seeds with the same result share one test case. */
@@ -37,8 +38,9 @@ export function suiteJunit(result: SuiteResult): string {
 /**
  * Test cases of randomly drawn seeds are named without the seed, so that a CI system can track them from run to run.
  */
-function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly JunitCase[] {
-  const isGrouped = drawsSeeds || runs.length + notRun.flatMap(({ seeds }) => seeds).length > SEEDS_LISTED
+function casesOf({ runs, notRun, drawsSeeds, exploration }: CellResult): readonly JunitCase[] {
+  const isGrouped =
+    drawsSeeds || exploration !== undefined || runs.length + notRun.flatMap(({ seeds }) => seeds).length > SEEDS_LISTED
   const judged = Map.groupBy(runs, ({ seed, failure }) =>
     isGrouped ? (failure?.kind ?? 'seeds that passed') : `seed ${seed}`,
   )
@@ -53,7 +55,8 @@ function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly JunitCase[]
       }),
     ),
   )
-  return [...[...judged].map(([name, group]) => caseOf(name, group)), ...missing]
+  const made = exploration ? explorationCases(exploration) : [...judged].map(([name, group]) => caseOf(name, group))
+  return [...made, ...missing]
 }
 
 function caseOf(name: string, runs: readonly TimedRun[]): JunitCase {

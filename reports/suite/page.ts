@@ -13,9 +13,11 @@ import { type Content, constantMarkup, html, type Markup, ownLines } from '../ht
 import { STEPPER_SCRIPT } from '../html/script/stepper.ts'
 import { STYLE } from '../html/style.ts'
 import { type Column, table } from '../html/table.ts'
+import { explorationHeadline } from './exploration/sentences.ts'
 import { failureCard } from './failure-card.ts'
-import { failurePicture, type KeptFiles, PICTURE_STYLES } from './failure-picture.ts'
+import { type KeptFiles, PICTURE_STYLES, pictureIfKept } from './failure-picture.ts'
 import {
+  analysesOf,
   countText,
   type FailureRow,
   failureRows,
@@ -131,7 +133,14 @@ function remarksOf(result: SuiteResult, command: string): readonly Content[] {
     )
     return html`<h2>${title}</h2>${bulletList(items, 'lines')}`
   })
-  return [...lists, longestOutage(result.cells)].filter(Boolean)
+  const analyses = analysesOf(result).map(
+    ({ cell, exploration, page }) => html`<a href="${page}">${cell.name}</a>: ${explorationHeadline(exploration)}`,
+  )
+  return [
+    analyses.length > 0 && html`<h2>Analyses</h2>${bulletList(analyses)}`,
+    ...lists,
+    longestOutage(result.cells),
+  ].filter(Boolean)
 }
 
 /** A remark may end with a command. If that checks a run of the suite, its path is given from this page. */
@@ -173,21 +182,15 @@ function filters(cells: readonly CellResult[]): Markup {
 <span id="shown" class="soft" role="status"></span></div>`
 }
 
-/** Draws the first failures whose files were kept. A picture only explains, so the page is written without one that fails. */
+/** Draws the first failures whose files were kept. */
 function picturesOf(
   rows: readonly FailureRow[],
   filesOf: SuitePageOptions['filesOf'],
 ): ReadonlyMap<FailureRow, Markup> {
   const pictures = new Map<FailureRow, Markup>()
   for (const [i, row] of rows.entries()) {
-    if (row.folder === undefined || pictures.size === PICTURES_MAX) continue
-    const place = { kind: row.kind, number: i + 1, report: addressOf(`${row.folder}/report.html`) }
-    try {
-      const files = filesOf?.(row.folder)
-      if (files !== undefined) pictures.set(row, failurePicture(files, place))
-    } catch {
-      pictures.set(row, note('The picture is missing, because the files of this run cannot be read.'))
-    }
+    const picture = pictures.size < PICTURES_MAX ? pictureIfKept(row, i + 1, filesOf) : undefined
+    if (picture !== undefined) pictures.set(row, picture)
   }
   return pictures
 }

@@ -2,6 +2,7 @@
 
 import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
 import { quoted } from '../../harness/core/replay-command.ts'
+import type { ExplorationResult } from '../../harness/core/results/exploration.ts'
 import {
   type CellChange,
   type CellResult,
@@ -128,6 +129,15 @@ export function failureTitle({ cell, seeds, kind, isNew, newKinds }: FailureRow)
 export function failureText({ cause, headline, rows, witness, repeat, suiteCommand = repeat }: Failure): string {
   const labelled = rows?.map(({ label, text }) => `${capitalized(label)}: ${text}`) ?? [cause]
   return [headline, ...labelled.map(inPlainWords), witness, `Repeat: ${suiteCommand}`].filter(Boolean).join('\n')
+}
+
+export type Analysis = { readonly cell: CellResult; readonly exploration: ExplorationResult; readonly page: string }
+
+/** Returns the explorations of a suite, each with the name of its page. If the suite has nothing else, that is its only page. */
+export function analysesOf({ cells }: SuiteResult): readonly Analysis[] {
+  return cells
+    .flatMap((cell) => (cell.exploration ? { cell, exploration: cell.exploration } : []))
+    .map((each, i) => ({ ...each, page: cells.length === 1 ? 'index.html' : `analysis-${i + 1}.html` }))
 }
 
 export function suiteTitle({ name, shard }: SuiteResult): string {

@@ -1,9 +1,9 @@
 /** Renders the result of a suite in Markdown, for the step summary of a GitHub job. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { capitalized, counted } from '../format.ts'
-import { LONGEST_ROW } from '../labelled-rows.ts'
 import { markdownTableLines } from '../text/table.ts'
-import { clipped, visible } from '../visible.ts'
+import { clipped } from '../visible.ts'
+import { plain, verbatim } from './markdown.ts'
 import {
   countText,
   type FailureRow,
@@ -20,8 +20,6 @@ import {
 } from './rows.ts'
 
 const MOST = 30
-/** A cause ends with its remedy, so this leaves room for a whole row of a report and the sentences around it. */
-const TEXT_LENGTH = 2 * LONGEST_ROW
 /** GitHub drops a summary that exceeds 1 MiB. This limit stays below that even if every character takes 3 bytes. */
 const SUMMARY_LENGTH = 340_000
 
@@ -71,16 +69,4 @@ function item(title: string, line: string): string {
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return ''
   return firstOf(markdownTableLines(head, rows), MOST * 10).join('\n')
-}
-
-/** Escapes text so that Markdown shows it literally in a heading, a list or a table cell. */
-function plain(text: string): string {
-  return visible(clipped(text, TEXT_LENGTH))
-    .replace(/[\\`*_[\]<>|&~#$@]|:(?=\/\/)|(?<=www)\./g, '\\$&')
-    .replace(/\n\s*/g, '<br>')
-}
-
-/** Formats text as an indented code block, because the text itself could close a fenced block. */
-function verbatim(text: string): string {
-  return text === '' ? '' : visible(text).replace(/^/gm, '    ')
 }

@@ -3,7 +3,9 @@
 import { quoted } from '../../harness/core/replay-command.ts'
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
+import { analysisText } from './exploration/text.ts'
 import {
+  analysesOf,
   countText,
   type FailureRow,
   failureRows,
@@ -24,7 +26,10 @@ export function suiteText(result: SuiteResult, pagePath: string): string {
   const { status, cells } = result
   const out = pagePath.replace(/[^/]*$/, '')
   const again = ({ repeat, folder }: FailureRow) => (folder ? `ordeal run ${quoted(out + folder)}` : repeat)
-  const failures = failureRows(result).map((row) =>
+  const analyses = analysesOf(result).map(({ cell, exploration, page }) =>
+    analysisText(exploration, cells.length === 1 ? status : cell.status, out, page),
+  )
+  const failures = failureRows({ ...result, cells: cells.filter(({ exploration }) => !exploration) }).map((row) =>
     block(`${STATUS_SYMBOL[row.status]} ${failureTitle(row)}`, [
       ...(row.headline === undefined ? [] : wrapped(row.headline, WIDTH)),
       ...row.rows.flatMap(({ label, text }) =>
@@ -37,13 +42,13 @@ export function suiteText(result: SuiteResult, pagePath: string): string {
   const notRun = notRunRows(result).map(({ why, count, runs }) =>
     block(`${STATUS_SYMBOL.incomplete} ${counted(count, 'run')} not run: ${why}`, firstOf(runs, MOST)),
   )
+  const verdict = `${STATUS_SYMBOL[status]} ${status.toUpperCase()}  ${suiteTitle(result)}: ${countText(cells)}`
   const blocks = [
     ...firstOf(failures, MOST),
     ...firstOf(notRun, MOST),
     ...sentenceLists(result, MOST).map(({ title, lines }) => block(title, lines)),
-    block(`${STATUS_SYMBOL[status]} ${status.toUpperCase()}  ${suiteTitle(result)}: ${countText(cells)}`, [
-      `report  ${pagePath}`,
-    ]),
+    ...analyses,
+    ...(cells.length === 1 && analyses.length === 1 ? [] : [block(verdict, [`report  ${pagePath}`])]),
   ]
   return `\n${blocks.join('\n\n')}\n`
 }

@@ -3,11 +3,11 @@
 import { BUILT_IN_CHECKERS, MODELS } from '../../checkers/index.ts'
 import { CRASH_POINTS } from '../../harness/core/crash-points.ts'
 import type { Place } from '../../harness/core/option-kinds.ts'
+import { CELLS } from '../../harness/core/option-places.ts'
 import { dashed, type NamedRow, type OptionName, rowsIn } from '../../harness/core/option-rows.ts'
 import { VERDICTS } from '../../harness/core/option-values.ts'
-import { CELLS } from '../../harness/core/options.ts'
-import { AIMED } from '../../harness/core/plan/aimed.ts'
-import { LOG_POINTS } from '../../harness/core/plan/log-points.ts'
+import { AIMED, AIMED_POWER } from '../../harness/core/plan/aimed.ts'
+import { LOG_POINTS, LOG_POINTS_POWER } from '../../harness/core/plan/log-points.ts'
 import { RISKS, SAFE_RISKS } from '../../harness/core/results/risks.ts'
 import { SCENARIOS } from '../../harness/directed/index.ts'
 import { shippedPlans } from '../../harness/scenario/shipped-plans.ts'
@@ -28,7 +28,9 @@ export const SHIPPED_NAMES = {
     'none',
     ...BUILT_IN_FAMILIES.map(({ type }) => type),
     AIMED,
+    AIMED_POWER,
     LOG_POINTS,
+    LOG_POINTS_POWER,
     CRASH_POINTS,
     RISKS,
     SAFE_RISKS,

@@ -3,9 +3,9 @@
  * ones. It knows neither ranges nor which options go together, so `ordeal suite` refuses some files that it accepts.
  */
 import { NANOSECONDS } from '../../harness/core/duration.ts'
+import { CELLS } from '../../harness/core/option-places.ts'
 import { dashed, type NamedRow, type OptionName, rowsIn } from '../../harness/core/option-rows.ts'
 import { VERDICTS } from '../../harness/core/option-values.ts'
-import { CELLS } from '../../harness/core/options.ts'
 import { keyHelp, SHIPPED_NAMES } from './option-types.ts'
 import { indented, PLAN_SCHEMA_FILE } from './plan-schema.ts'
 

@@ -51,6 +51,20 @@ const FIXED: readonly Row[] = [
   [22652, '3.5.16', '3.5.36', 'stale-read-at-removed-leader', 'a leader that removed itself answers stale reads'],
 ]
 
+const MISSED_WRITES = ['lost-write', 'states-differ']
+
+/** Maps an issue to the anomalies by which ordinary runs show it. */
+const SYMPTOMS: { readonly [issue: number]: readonly string[] } = {
+  13766: MISSED_WRITES,
+  15220: ['false-progress'],
+  15271: ['duplicate-event'],
+  17529: ['missing-event'],
+  18089: ['missing-event'],
+  19179: ['missing-event'],
+  20221: ['event-before-start'],
+  20418: ['stale-read'],
+}
+
 export const knownBugs: readonly KnownBug[] = [
   ...FIXED.map(([issue, from, fixedIn, scenario, what, needs]) => ({
     name: `etcd-io/etcd#${issue}`,
@@ -59,12 +73,14 @@ export const knownBugs: readonly KnownBug[] = [
     // Suggest the newest 3.5 or 3.6 release that ordeal can build.
     newer: from.startsWith('3.5.') ? '3.5.36' : '3.6.17',
     scenario,
+    ...(SYMPTOMS[issue] && { anomalies: SYMPTOMS[issue] }),
     ...(needs && { needs }),
   })),
   {
     name: 'etcd-io/etcd#14370',
     what: 'a single member acknowledges a write before it has logged it',
     isIn: isBetween('3.5.2', '3.5.5'),
+    anomalies: ['lost-write'],
     newer: '3.5.36',
     needs: { functions: WRITES, faults: KILLS, setup: ({ nodes }) => nodes === 1 },
   },
@@ -79,11 +95,13 @@ export const knownBugs: readonly KnownBug[] = [
     name: 'the symptom of etcd-io/etcd#15247',
     what: 'a leader that resumes after a pause can revoke live leases',
     isIn: (version) => version === '3.7.3',
+    anomalies: ['lease-ended-early'],
     needs: { functions: ['keep-alive', 'leads'], faults: ['pause'], setup: ({ nodes }) => nodes >= 3 },
   },
   {
     what: 'a member that loses power just after it has installed a snapshot can lose the writes in that snapshot',
     isIn: isBetween('3.7.3', '3.7.6'),
+    anomalies: MISSED_WRITES,
     // Under ordeal's rules of ext4, every sync saves the rename that etcd does not sync (docs/findings/etcd-snapshot-power.md).
     needs: {
       functions: WRITES,

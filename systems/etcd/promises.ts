@@ -131,6 +131,7 @@ export const promises: readonly PromiseRow[] = [
     settings: ['fsync=on'],
     faults: FAULTS,
     promised: 'unspecified',
+    explains: { anomalies: ['lease-ended-early'] },
     citation:
       'github.com/etcd-io/etcd, api/etcdserverpb/rpc.proto, LeaseGrant: a lease "expires if the server does not ' +
       `receive a keepAlive within a given time to live period"; but ${LEASE_NOTES} allows that a server revokes a lease ` +

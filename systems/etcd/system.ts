@@ -17,6 +17,7 @@ import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { election, promises } from './promises.ts'
 import { refuses } from './refusals.ts'
+import { explore } from './variations.ts'
 import { etcdRaftLog } from './wal/read-wal.ts'
 import { isServer } from './wrapped-files.ts'
 
@@ -56,6 +57,7 @@ export const etcd: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   moments: etcdMoments,
+  explore,
   image,
   vendorImage,
   versionCommand: ['etcd', '--version'],

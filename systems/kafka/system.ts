@@ -18,6 +18,7 @@ import { promises } from './promises.ts'
 import { isServer } from './server-files.ts'
 import { kafkaServices } from './service/support.ts'
 import { VERSION_COMMAND } from './start.ts'
+import { explore } from './variations.ts'
 
 /**
  * The versions that ordeal builds, with the default first. An image has the release's jars from Maven Central on
@@ -76,6 +77,7 @@ export const kafka: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   moments: kafkaMoments,
+  explore,
   image,
   vendorImage: (version) => (isBefore(version, FIRST_IMAGE) ? undefined : `apache/kafka:${version}`),
   versionCommand: VERSION_COMMAND,

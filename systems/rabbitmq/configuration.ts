@@ -182,7 +182,7 @@ export const configuration: Configurable = {
       values: { 2: 'persistent', 1: 'transient', persistent: 'persistent', non_persistent: 'transient' },
     },
   ],
-  ofServers: OF_SERVERS.map(({ setting }) => setting),
+  ofServers: [...OF_SERVERS.map(({ setting }) => setting), 'raft-log'],
   defaults,
   safety,
   shortened: (settings, isAttached) =>

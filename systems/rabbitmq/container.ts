@@ -105,6 +105,13 @@ export function quorumFolder(node: string): string {
   return `${HOME}/mnesia/${erlangName(node)}/quorum/${erlangName(node)}`
 }
 
+/** Each category of lines has the console's level unless it has its own. */
+const RAFT_DEBUG = [
+  'log.console.level = debug',
+  'log.ra.level = debug',
+  ...['default', 'connection', 'channel', 'queue'].map((category) => `log.${category}.level = info`),
+]
+
 /** Returns the contents of rabbitmq.conf. */
 function configuration({ nodes, settings, version }: ClusterLayout): string {
   const handling = setting(settings, 'partition-handling')
@@ -124,7 +131,7 @@ function configuration({ nodes, settings, version }: ClusterLayout): string {
     `raft.adaptive_failure_detector.poll_interval = ${setting(settings, 'failure-detector')}000`,
     'loopback_users = none',
     'log.console = true',
-    'log.console.level = info',
+    ...(settings['raft-log'] === 'debug' ? RAFT_DEBUG : ['log.console.level = info']),
     'log.console.use_colors = off',
     'log.file = false',
     'vm_memory_high_watermark.absolute = 512MB',

@@ -12,6 +12,7 @@ export const knownBugs: readonly KnownBug[] = [
     isIn: (version) => version === '4.0.5',
     newer: '4.2.5',
     scenario: 'deposed-leader-rejoins',
+    anomalies: ['lost', 'missed'],
     needs: {
       functions: ['publish', 'emit'],
       faults: KILLS,

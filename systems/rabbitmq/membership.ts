@@ -4,7 +4,7 @@
  */
 import type { Exec, Member, Membership } from '../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
-import { erlangName, evalCommand } from './container.ts'
+import { erlangName } from './container.ts'
 import { changeMember, members, queues } from './management.ts'
 import { firstQueue } from './status.ts'
 
@@ -62,8 +62,8 @@ export function membership(
       return all
     },
     async transferLeadership(node) {
-      const { exitCode, stdout, stderr } = await exec(node, takeOver(await ask(async (_, name) => name)))
-      const from = nodes.find(({ name }) => stdout.trim().replaceAll("'", '') === erlangName(name))
+      const { exitCode, stdout, stderr } = await exec(node, takeOver(node))
+      const from = nodes.find(({ name }) => stdout.replace(/['\s]/g, '') === `{ok,${erlangName(name)}}`)
       if (exitCode === 0 && from !== undefined) return from.name
       throw new Error(`${node} did not take over: ${`${stderr} ${stdout}`.replace(/\s+/g, ' ').trim() || 'no answer'}`)
     },
@@ -73,15 +73,20 @@ export function membership(
 /**
  * Returns a command that makes the node's own member the leader, and prints the old leader's node. RabbitMQ's tools only
  * rebalance all queues or drain a whole node, so this calls the function of Ra that both use.
+ *
+ * It needs no third node and no further Erlang VM. The management API waits for any node that another fault has silenced, and under
+ * load `rabbitmqctl` takes longer to start than a fault lasts.
  */
-function takeOver(queue: string): readonly string[] {
-  if (!/^[\w.-]+$/.test(queue)) throw new Error(`the name of the queue ${queue} is not a plain word`)
+function takeOver(node: string): readonly string[] {
   const expression = `
-    Own = {'%2F_${queue}', node()},
-    {ok, _, {_, From} = Old} = ra:members(Own, 2000),
-    ok = ra:transfer_leadership(Old, Own),
-    Leads = fun(_) -> timer:sleep(50), ra_leaderboard:lookup_leader(element(1, Own)) =:= Own end,
-    case lists:any(Leads, lists:seq(1, 40)) of true -> From; false -> not_elected end.`
-  // rabbitmqctl starts its own Erlang VM, whose schedulers are limited so that they do not take CPU time from the nodes.
-  return evalCommand(expression)
+    Names = [Name || {resource, _, queue, Name} <- rabbit_amqqueue:list_names(), string:prefix(Name, "amq.") =:= nomatch],
+    Queue = list_to_atom("%2F_" ++ binary_to_list(lists:min(Names))),
+    Own = {Queue, node()},
+    Leads = fun(_) -> timer:sleep(50), ra_leaderboard:lookup_leader(Queue) =:= Own end,
+    try
+      {ok, _, {_, From} = Old} = ra:members(Own, 2000),
+      ok = ra:transfer_leadership(Old, Own),
+      case lists:any(Leads, lists:seq(1, 40)) of true -> From; false -> not_elected end
+    catch error:{badmatch, Refusal} -> Refusal end.`
+  return ['sh', '-c', 'echo "$1" | timeout -s KILL 15 erl_call -r -sname "$0" -e', erlangName(node), expression]
 }

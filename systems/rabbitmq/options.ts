@@ -59,6 +59,12 @@ export const options = {
     values: ['1', '5'],
     default: '1',
   },
+  'raft-log': {
+    ...explained(['debug', 'Ra also logs its snapshots, segments and changes of state']),
+    values: ['info', 'debug'],
+    default: 'info',
+    omitsDefault: true,
+  },
   'delivery-limit': {
     ...explained(
       'how often a quorum queue delivers a message again before it drops it (x-delivery-limit)',

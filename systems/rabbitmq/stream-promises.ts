@@ -24,11 +24,12 @@ export const streamPromises: readonly PromiseRow[] = [
     citation: `${STREAMS} speaks of clocks only where a consumer asks for a time, and for retention by age: neither is used`,
   },
   {
-    guarantee: 'durability of confirmed records of a log when all replicas lose power at once',
+    guarantee: 'durability of confirmed records of a log when a replica loses power',
     settings: ['queue-type=stream'],
     faults: ['power'],
     promised: 'not promised',
-    explains: { anomalies: ['lost-write'], onAllNodes: true },
+    // A record is confirmed by a quorum, so one power loss is enough if the other replica of that quorum is away.
+    explains: { anomalies: ['lost-write', 'inconsistent-offsets'] },
     citation: `${STREAMS}, "Data Safety when using Streams": data are not flushed to the disk (fsync); kills do not test this`,
   },
   {
@@ -50,6 +51,7 @@ export const streamPromises: readonly PromiseRow[] = [
     settings: ['queue-type=stream'],
     faults: QUORUM_FAULTS,
     promised: 'unspecified',
+    explains: { anomalies: ['duplicate'] },
     citation: `${STREAMS} speaks of no deduplication of what is published by AMQP 0-9-1, and of nothing that would double it`,
   },
   {

@@ -18,6 +18,7 @@ import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
 import { rabbitmqServices } from './service/support.ts'
+import { explore } from './variations.ts'
 import { isServer } from './wrapped-files.ts'
 
 export const rabbitmq: ContainerSystem = {
@@ -42,6 +43,7 @@ export const rabbitmq: ContainerSystem = {
   versions,
   fallbackVersion,
   moments: rabbitmqMoments,
+  explore,
   image,
   vendorImage: (version) => `rabbitmq:${version}`,
   versionCommand: VERSION_COMMAND,

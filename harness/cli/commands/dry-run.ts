@@ -32,7 +32,8 @@ const ROWS_MAX = 200
 
 const SWEEP_TEXT =
   '  The run provokes restarts, elections and catch-ups, and learns the kinds of line that the servers log.\n' +
-  '  It then holds a thread at each kind in turn, and in a second pass kills the server there.\n'
+  '  It then holds a thread at each kind in turn, and in a second pass kills the server there.\n' +
+  '  With log-points:power, it cuts the power there instead.\n'
 const SEARCH_TEXT = `  The crash points depend on the links that the run observes in its first seconds.
   For each link, direction and victim, the run drops the packets of that direction
   for --stall-time, kills the victim, heals, and waits until the application works.

@@ -1,12 +1,14 @@
 /**
  * `ordeal explore` runs a campaign on all cores: many cases of a simulated system, each drawn from a seed. Seeds are
- * reported in order, so the result does not depend on the number of cores.
+ * reported in order, so the result does not depend on the number of cores. explore-cluster.ts explores real clusters.
  */
 
 import { availableParallelism } from 'node:os'
 import { campaignText } from '../../../reports/text/campaign.ts'
 import { Tally } from '../../campaign/tally.ts'
+import { DEFAULTS } from '../../core/defaults.ts'
 import { UsageError } from '../../core/errors.ts'
+import { dashed } from '../../core/option-rows.ts'
 import { expectationOf, integer, malformed, SEED_MAX } from '../../core/option-values.ts'
 import type { CampaignRecord } from '../../core/results/campaign-record.ts'
 import { isExpected } from '../../core/results/expectation.ts'
@@ -19,7 +21,7 @@ import {
   workloadFromOptions,
 } from '../../execute/campaign/campaign-parts.ts'
 import { type Campaign, runCampaign } from '../../execute/campaign/run-campaign.ts'
-import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { loadNamed, systemAmong } from '../../plugins/plugins-of-options.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
 import { print } from '../terminal/output.ts'
@@ -42,12 +44,17 @@ export type ExploreOptions = {
   readonly json?: boolean
 }
 
+const OF_CAMPAIGNS = [
+  ...['system', 'plugin', 'set', 'bug', 'workload', 'standard', 'nodes', 'seeds', 'firstSeed', 'jobs'],
+  ...['untilFailure', 'keep', 'expect', 'out', 'json'],
+]
 const SEEDS_DEFAULT = '1000'
 const SEEDS_MAX = 100_000_000
 const WORKERS_MAX = 256
 
 /** Prints the tally of the seeds that have run, even if a signal or an error ends the campaign early. */
 export async function explore(options: ExploreOptions): Promise<number> {
+  if (await isReal(options)) return (await import('./explore-cluster.ts')).exploreCluster(options)
   const campaign = await campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
   if (expected?.verdict === 'unknown' && expected.anomaly !== undefined)
@@ -83,6 +90,18 @@ export async function explore(options: ExploreOptions): Promise<number> {
   }
   printTally()
   return exitCode(tally.record, expected)
+}
+
+/** Throws UsageError BAD_OPTION if a simulated system has an option for real clusters. */
+async function isReal(typed: ExploreOptions): Promise<boolean> {
+  if ('compose' in typed) return true
+  const { options } = await loadNamed(typed)
+  const { name, runtime } = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
+  const unfit = Object.keys(typed).find((option) => !OF_CAMPAIGNS.includes(option))
+  if (runtime !== 'sim' || unfit === undefined) return runtime !== 'sim'
+  throw new UsageError('BAD_OPTION', `--${dashed(unfit)} is for real clusters, and ${name} is simulated`, {
+    hint: 'Leave it out, or name a real system, such as --system etcd.',
+  })
 }
 
 async function campaignOf(typed: ExploreOptions): Promise<Campaign> {

@@ -19,10 +19,10 @@ import { isLocal, type System } from '../../contracts/system.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { CRASH_POINTS } from '../../core/crash-points.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { AIMED } from '../../core/plan/aimed.ts'
+import { AIMED, AIMED_POWER } from '../../core/plan/aimed.ts'
 import { declaredParameters, helpText, validValuesText } from '../../core/plan/declaration.ts'
 import { VERBS } from '../../core/plan/grammar.ts'
-import { LOG_POINTS } from '../../core/plan/log-points.ts'
+import { LOG_POINTS, LOG_POINTS_POWER } from '../../core/plan/log-points.ts'
 import { shortName } from '../../core/plan/quantity.ts'
 import { RISKS } from '../../core/results/risks.ts'
 import { SERVICE_STEPS, STEP_TITLES } from '../../core/service.ts'
@@ -72,7 +72,12 @@ const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
     ...FAULT_FAMILIES.map((family) => ({ ...family, name: family.type, details: familyDetails(family) })),
     ...planListings().map((plan) => ({ ...plan, summary: `a plan that ${plan.summary}` })),
     { name: AIMED, summary: 'strikes at rare moments, such as elections, snapshots and restarts' },
+    { name: AIMED_POWER, summary: 'also cuts the power at such moments' },
     { name: LOG_POINTS, summary: 'holds the thread that writes a log line, for each kind of line in turn' },
+    {
+      name: LOG_POINTS_POWER,
+      summary: 'cuts the power of the node that writes a log line, for each kind of line in turn',
+    },
     CRASH_POINTS_LISTING,
     {
       name: SERVICE_STEPS,

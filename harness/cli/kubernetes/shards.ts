@@ -8,8 +8,7 @@ import { outcomeOfRun, type Shard, shardText } from '../../core/results/suite-re
 import { errorForReport } from '../../execute/error-text.ts'
 import { MACHINE_VARIABLE } from '../../execute/version.ts'
 import { appendToJournal, beginJournal, type JournalEntry } from '../../suite/journal.ts'
-import { KEPT } from '../../suite/kept-runs.ts'
-import { type Execution, progressText } from '../../suite/run-suite.ts'
+import { type Execution, isAnnounced, progressText } from '../../suite/run-suite.ts'
 import type { ReadyCell, ReadySuite } from '../../suite/suite-plan.ts'
 import { headingOf, type SuiteOptions, type scheduleOf, shareOf } from '../commands/suite.ts'
 import type { Terminal } from '../terminal/interruptible.ts'
@@ -179,9 +178,8 @@ export class Shards {
     const label = `${this.#work.ready.cells[entry.cell]?.name}, seed ${entry.seed}`
     if ('error' in entry) this.#terminal.onMessage(`! ${label} on ${node}: ${entry.error.split('\n')[0]}`)
     if (!('status' in entry)) return
-    this.#done += 1
-    const outcome = outcomeOfRun(entry)
-    if (this.#count(`${entry.cell} ${outcome}`) <= KEPT[outcome])
+    if (entry.draw?.followedUp === undefined) this.#done += 1
+    if (isAnnounced(entry, this.#count(`${entry.cell} ${outcomeOfRun(entry)}`)))
       this.#terminal.onMessage(`${progressText(label, entry, this.#work)}, ${entry.seconds.toFixed(1)} s on ${node}`)
   }
 

@@ -1,34 +1,10 @@
-/** Declares the options and help of shrink, and of the commands for simulated cases: explore, replay and bugs. */
+/** Declares the options and help of shrink, and of the commands for simulated cases: replay and bugs. */
 import type { Command } from 'commander'
-import { DEFAULTS } from '../../core/defaults.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
 import { flag } from './table-options.ts'
 
 export function addCampaigns(program: Command, ended: Ended): void {
-  program
-    .command('explore')
-    .summary('run many random cases, one per seed')
-    .description(
-      'Runs a campaign: many random cases of a simulated system, one per seed, with faults that it claims to tolerate. ' +
-        'Lists the seeds that are not valid, and keeps their cases.',
-    )
-    .addOption(flag('system', `simulated system to test, or the file of your own (default: ${DEFAULTS.system})`))
-    .addOption(flag('plugin', 'file with simulated systems of your own'))
-    .addOption(flag('set', 'setting of every case, while the others are random'))
-    .option('--bug <name>', 'switch on a deliberate defect, with the settings it needs; see `ordeal bugs`')
-    .addOption(flag('workload', 'workload of every case (default: random)'))
-    .option('--standard', 'draw the standard case of each seed, which is the same in every version')
-    .addOption(flag('nodes', 'number of nodes (default: random)'))
-    .option('--seeds <count>', 'number of cases (default: 1000)')
-    .option('--first-seed <integer>', 'seed of the first case (default: 0)')
-    .option('--jobs <count>', 'threads; their number does not change the result (default: one per core)')
-    .option('--until-failure', 'stop at the first seed that is not valid')
-    .option('--keep', 'also keep the first ten valid runs')
-    .addOption(flag('expect', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met'))
-    .addOption(flag('out'))
-    .option('--json', 'print the record of the campaign as JSON')
-    .action(async (options) => ended(await (await import('../commands/explore.ts')).explore(options)))
   program
     .command('replay')
     .summary('repeat a stored case, and check that it is identical')

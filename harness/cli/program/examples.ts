@@ -16,7 +16,7 @@ export const EXAMPLES: { readonly [command: string]: readonly [string, string] }
   merge: ['merge shard-1 shard-2', 'merge shards --baseline last-night --out runs/tonight'],
   bisect: ['bisect runs/latest --versions 3.5.16,3.5.30,3.5.36', 'bisect runs/latest --images my-etcd:old,my-etcd:new'],
   beside: ['beside run --system etcd', 'beside --with ./clients suite suite.yaml'],
-  explore: ['explore --seeds 200', 'explore --bug ack-on-leader-write --until-failure'],
+  explore: ['explore --system rabbitmq --budget 1h', 'explore --bug ack-on-leader-write --until-failure'],
   replay: ['replay runs/latest', 'replay runs/latest --json'],
   shrink: ['shrink runs/latest', 'shrink runs/latest --anomaly stale-read --time 5m'],
   bugs: ['bugs ack-on-leader-write', 'bugs leader-local-read --search --budget 500'],

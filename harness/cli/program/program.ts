@@ -12,6 +12,7 @@ import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
 import type { Ended } from './ended.ts'
 import { EXAMPLES } from './examples.ts'
+import { addExplore } from './explore-command.ts'
 import { addFormerOptions } from './former-options.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
@@ -23,7 +24,7 @@ import { addBeside, addBisect, addSuite } from './suite-commands.ts'
 import { addUp } from './up-command.ts'
 
 /** The help lists these commands first, whichever group they are declared in. */
-const EVERYDAY = ['run', 'up', 'guarantees', 'suite', 'list', 'init', 'new', 'doctor']
+const EVERYDAY = ['run', 'up', 'guarantees', 'explore', 'suite', 'list', 'init', 'new', 'doctor']
 
 export function createProgram(ended: Ended): Command {
   const program = new Command('ordeal')
@@ -50,6 +51,7 @@ export function createProgram(ended: Ended): Command {
   addRun(program, ended)
   addUp(program, ended)
   addGuarantees(program, ended)
+  addExplore(program, ended)
   addElections(program, ended)
   addClientCheck(program, ended)
   addSuite(program, ended)

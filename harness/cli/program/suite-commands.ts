@@ -48,7 +48,7 @@ export function addSuite(program: Command, ended: Ended): void {
   addMachineOptions(suite)
 }
 
-function addKubernetesOptions(suite: Command): void {
+export function addKubernetesOptions(suite: Command): void {
   const heading = 'Kubernetes:'
   suite
     .optionsGroup(heading)

@@ -103,6 +103,10 @@ export class LineBook {
   /** Returns the next trial, or undefined once this round has tried everything. */
   next(): LineTrial | undefined {
     const all = this.#rarestFirst()
+    if (this.#sweep.cutsPower) {
+      const toCut = this.#firstDue(all, 'kill', 1)
+      return toCut && this.#trialOf(toCut, 'kill')
+    }
     const untried = this.#firstDue(all, 'hold', 1)
     const again = this.#firstDue(
       all.filter(({ leaderChanges }) => leaderChanges > 0),
@@ -176,7 +180,8 @@ export class LineBook {
   }
 
   #rankOf(entry: Entry): number {
-    if (entry.isDeclared) return 0
+    // A system declares the lines at which its steps begin, whereas a power loss matters just after a step has written something.
+    if (entry.isDeclared && !this.#sweep.cutsPower) return 0
     if (entry.isOfStart) return 3
     return this.#chanceOf(this.#occasionOf(entry, 0)) > RELIABLE ? 1 : 2
   }

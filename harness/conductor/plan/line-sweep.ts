@@ -86,7 +86,9 @@ export class LineSweep {
   get record(): LogPointsRecord {
     const ended = this.#ended ?? 'run'
     const isComplete = ended === 'run' && this.#hasTriedAll
-    return { holdNs: this.#holdNs, kinds: this.#book.kinds, ended: isComplete ? 'complete' : ended }
+    const { cutsPower } = this.#parts.sweep
+    const tried = { holdNs: this.#holdNs, kinds: this.#book.kinds, ...(cutsPower && { cutsPower }) }
+    return { ...tried, ended: isComplete ? 'complete' : ended }
   }
 
   /** Sentences on signs that the holds prove little. */
@@ -161,14 +163,15 @@ export class LineSweep {
   }
 
   *#try(trial: LineTrial): Task {
-    const { stage, plan } = this.#parts
+    const { stage, plan, sweep } = this.#parts
     const { host, bell, faults, isOver } = stage
     this.#doing = this.#progressOf(trial)
     this.#faultsBeforeTrial = faults.injected.length
     const caught = () => faults.injected.slice(this.#faultsBeforeTrial).find(({ held }) => held !== undefined)
     const episode = this.#parts.episode()
+    const end = sweep.cutsPower ? 'power' : 'kill'
     const step =
-      trial.pass === 'kill' ? stepAtLine(trial.moment, 'kill', 0) : stepAtLine(trial.moment, 'hold', this.#holdNs)
+      trial.pass === 'kill' ? stepAtLine(trial.moment, end, 0) : stepAtLine(trial.moment, 'hold', this.#holdNs)
     function* arm(isAfterHeal: boolean): Task {
       if (isAfterHeal !== trial.isAfterHeal) return
       yield* episode.interpreter.step({ ...step, withinNs: Infinity, isBackground: true }, new Scope(plan))
@@ -190,7 +193,8 @@ export class LineSweep {
     if (pass === 'hold, then kill') return 'killing nodes just after their holds'
     const { kinds } = this.#book
     const done = kinds.filter(({ holds, kills }) => (pass === 'hold' ? holds : kills) > 0).length
-    return `${pass === 'hold' ? 'held' : 'killed'} at ${done} of ${kinds.length} kinds of line`
+    const ended = this.#parts.sweep.cutsPower ? 'cut the power' : 'killed'
+    return `${pass === 'hold' ? 'held' : ended} at ${done} of ${kinds.length} kinds of line`
   }
 
   /** A thread may be caught while the provoking fault is already on its way to the same node. Such a trial counts as a miss. */
@@ -315,9 +319,13 @@ export class LineSweep {
 
   #doubtIfNothingHeld(): void {
     const { kinds } = this.#book
-    if (kinds.some(({ holds }) => holds > 0) || this.#ended === 'stuck' || this.#ended === 'violation') return
+    if (kinds.some(({ holds, kills }) => holds + kills > 0) || this.#ended === 'stuck' || this.#ended === 'violation')
+      return
     if (this.#ended === 'run' && !this.#hasTriedAll)
-      this.#doubt('the run ended before any hold was complete', 'Give a longer `--time`, or none.')
+      this.#doubt(
+        `the run ended before any ${this.#parts.sweep.cutsPower ? 'power loss' : 'hold'} was complete`,
+        'Give a longer `--time`, or none.',
+      )
     else if (kinds.length > 0) this.#doubt(`none of the ${kinds.length} kinds of line could be held`, LOG_HINT)
     else this.#doubt('the servers logged nothing to stdout or stderr, even in elections and restarts', LOG_HINT)
     this.#ended ??= 'complete'

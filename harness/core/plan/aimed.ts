@@ -7,6 +7,8 @@ import type { FaultPlan, NodeChoice, PlanStep, Trigger } from './step.ts'
 
 /** The name that `--nemesis aimed`, its plan and its check result share. */
 export const AIMED = 'aimed'
+/** On real clusters, only this variant also cuts the power, because that needs a helper with more rights. */
+export const AIMED_POWER = 'aimed:power'
 
 /**
  * What provokes a rare event at which a fault can be aimed. `restart` means that a killed node starts, and `return`

@@ -4,9 +4,15 @@ import type { Moment, Moments, Provocation, Strike } from './aimed.ts'
 import type { PlanStep } from './step.ts'
 
 export const LOG_POINTS = 'log-points'
+/** This variant holds no thread. It cuts the power of the node that writes the line. */
+export const LOG_POINTS_POWER = 'log-points:power'
+
+export function isSweep(nemesis: string | undefined): boolean {
+  return nemesis === LOG_POINTS || nemesis === LOG_POINTS_POWER
+}
 
 export function asksForSweep({ plans = [] }: Pick<Scenario, 'plans'>): boolean {
-  return plans.some(({ from }) => from === LOG_POINTS)
+  return plans.some(({ from }) => isSweep(from))
 }
 
 /** Without `--time`, no further line is tried after this time. */
@@ -27,11 +33,13 @@ export type SweepSetting = Moments & {
   readonly provokers: readonly Provoker[]
   /** False if the system does not claim to survive kills, so that the sweep only holds. */
   readonly mayKill: boolean
+  /** If set, the sweep has one pass, which cuts the power at each line. */
+  readonly cutsPower?: true
 }
 
 export type LineFault = 'hold' | 'kill'
 
-/** Returns the step that holds or kills whichever node is the first to reach a line. */
-export function stepAtLine({ name, trigger }: Moment, family: LineFault, forNs: number): PlanStep {
+/** Returns the step that hits whichever node is the first to reach a line. */
+export function stepAtLine({ name, trigger }: Moment, family: LineFault | 'power', forNs: number): PlanStep {
   return { when: trigger, moment: name, action: { do: 'fault', family, nodes: 'it', parameters: {}, forNs } }
 }

@@ -30,7 +30,7 @@ export type PromiseRow = {
   /** If set, only this workload tests the guarantee, so reports of other workloads never blame an anomaly on its absence. */
   readonly workload?: string
   readonly explains?: {
-    /** Reports blame the lack of this guarantee only for these anomalies. */
+    /** Reports blame the lack of this guarantee only for these anomalies. If it is unspecified, an exploration lists them apart. */
     readonly anomalies?: readonly string[]
     /** They blame it for these anomalies too, if a client had several messages in flight. */
     readonly withWindows?: readonly string[]

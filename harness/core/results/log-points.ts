@@ -24,4 +24,6 @@ export type LogPointsRecord = {
   /** The rarest kind comes first. */
   readonly kinds: readonly TriedLine[]
   readonly ended: SweepEnd
+  /** If set, the sweep held nothing, and each of its `kills` was a power loss. */
+  readonly cutsPower?: true
 }

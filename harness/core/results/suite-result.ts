@@ -3,6 +3,7 @@
 import type { OutageChart } from '../outages/outage.ts'
 import type { Verdict } from '../verdict.ts'
 import { standsFor } from './anomaly-groups.ts'
+import type { DrawRecord, ExplorationResult } from './exploration.ts'
 import type { Totals } from './totals.ts'
 
 export const SUITE_FORMAT = 1
@@ -101,6 +102,8 @@ export type JudgedRun = {
   readonly guarantees?: string
   /** A hash of a simulated run. Identical runs have the same fingerprint. */
   readonly fingerprint?: string
+  /** What the seed of an exploration tested and found. */
+  readonly draw?: DrawRecord
   /** The run's folder, if its files were kept. In a stored result, the path is relative to that result's folder. */
   readonly folder?: string
 }
@@ -134,6 +137,8 @@ export type CellResult = {
    */
   readonly runs: readonly TimedRun[]
   readonly notRun: readonly NotRun[]
+  /** The analysis of an exploration. Its `runs` are only those that reached a conclusion. */
+  readonly exploration?: ExplorationResult
 }
 
 export type CellChange = {

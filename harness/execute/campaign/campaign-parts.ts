@@ -37,7 +37,7 @@ export function simulatedSystem(name: string, ownSystems?: readonly System[]): S
   const system = systemAmong(ownSystems, name)
   if (system.runtime !== 'sim')
     throw new UsageError('NOT_SIMULATED', `${name} runs in containers: there is no replay of it, and no campaign`, {
-      hint: 'Campaigns need a simulated system, such as raft-kv; `ordeal run` tests those in containers.',
+      hint: 'Campaigns need a simulated system, such as raft-kv. For one in containers, write `explore: true`, or use `ordeal run`.',
     })
   if (workloadsOf(system).length === 0)
     throw new UsageError('WORKLOAD_UNSUPPORTED', `${name} can run none of the workloads of campaigns`, {

@@ -4,6 +4,7 @@ import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
 import type { ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
+import { sleep } from '../../contracts/until.ts'
 import { EnvironmentError, HarnessError, invariant, messageOf } from '../../core/errors.ts'
 import {
   type AttemptSpec,
@@ -18,7 +19,7 @@ import {
 import { isFromOutside } from '../../run/directed/attempt-clients.ts'
 import type { ClusterImages } from '../../runtime/docker/images/cluster-images.ts'
 import { SpareSite } from '../../runtime/docker/spare-site.ts'
-import { watchBusyShare } from '../../runtime/host/busy-share.ts'
+import { LoadWatch, watchBusyShare } from '../../runtime/host/busy-share.ts'
 import { wasRunning } from '../../scenario/possible-families.ts'
 import { checkWithoutServer } from '../check-new-client.ts'
 import type { Observer } from '../observer.ts'
@@ -30,6 +31,8 @@ import type { SimulatedOptions } from './simulated-attempts.ts'
 
 /** If the processors were in use for more than this share of an attempt, its races are not to be trusted. */
 const BUSY_SHARE = 0.85
+/** A further cluster starts only if the processors had room in a period of this length. */
+const LOAD_PERIOD_MS = 500
 /** While a form that depends on timing runs, ordeal starts only this share of the clusters that would fit on the machine. */
 const CALM_SHARE = 0.8
 /** These errors end a long wait for the store, which a second try would repeat. Other jobs are blamed only if the machine was busy. */
@@ -98,7 +101,7 @@ export class RealForms {
   readonly #images = new Map<string, ClusterImages | undefined>()
   /** How many clusters of each system fit on the engine. A system counts as heavy until its first cluster is weighed. */
   readonly #room = new Map<string, number>()
-  #hasMoreRoom = Promise.withResolvers<undefined>()
+  readonly #load = new LoadWatch(LOAD_PERIOD_MS)
   #latest: OpenForm | undefined
   #isStopped = false
   #firstError: unknown
@@ -118,9 +121,9 @@ export class RealForms {
         for (let turn = await this.#nextTurn(); turn !== undefined; turn = await this.#nextTurn())
           this.#begin(turn, spare)
         if (this.#running.size === 0) break
-        const ended = await Promise.race([...this.#running.values(), this.#hasMoreRoom.promise])
-        if (ended === undefined) this.#hasMoreRoom = Promise.withResolvers()
-        else yield* this.#end(ended)
+        const nextLook = sleep(LOAD_PERIOD_MS, undefined, { inBackground: true }).then(() => undefined)
+        const ended = await Promise.race([...this.#running.values(), nextLook])
+        if (ended !== undefined) yield* this.#end(ended)
       }
       for (const ended of this.#toRepeatAlone) yield* this.#conclude(ended)
       for (const open of this.#unreported) yield resultOf(open)
@@ -153,6 +156,8 @@ export class RealForms {
 
   #hasRoomFor(next: PreparedAttempt): boolean {
     if (this.#running.keys().some(({ earlier }) => earlier !== undefined)) return false
+    const { share = 1 } = this.#load.look(this.#running.size) ?? {}
+    if (this.#options.jobs === undefined && this.#running.size > 0 && share > BUSY_SHARE) return false
     const forms = [next, ...this.#running.keys().map(({ open }) => open.form)]
     return forms.every((form) => forms.length <= this.#jobsWith(form))
   }
@@ -210,9 +215,10 @@ export class RealForms {
     const { roomFor } = await import('../../runtime/docker/room.ts')
     const room = await roomFor(prefix).catch(() => 1)
     if (room === 1) return
-    this.#observer.onMessage?.(`running up to ${room} clusters of ${system} at once; --jobs sets another number`)
+    this.#observer.onMessage?.(
+      `running up to ${room} clusters of ${system} at once, while the processors have room; --jobs sets another number`,
+    )
     this.#room.set(system, room)
-    this.#hasMoreRoom.resolve(undefined)
   }
 
   *#end(ended: EndedTurn): Generator<FormResult> {

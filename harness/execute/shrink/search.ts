@@ -33,6 +33,8 @@ export type SearchParts = {
   readonly shows: (timeline: Timeline) => Promise<TryOutcome | undefined>
   /** Returns true if there is probably enough time left to run each of these fault schedules once. */
   readonly hasTimeFor: (timelines: readonly Timeline[]) => boolean
+  /** How often the result is run afresh, and without each of its parts. */
+  readonly freshTries?: number | undefined
   /** This callback receives the best result so far, after each run and after each decision on a candidate fault schedule. */
   readonly onResult?: (found: Found) => void
 }
@@ -62,7 +64,6 @@ type Tried = { readonly timeline: Timeline; tally: HitCount; fresh: HitCount; is
 
 type CountedPart = Omit<RemovablePart, 'without'> & { readonly tried: Tried }
 
-/** The result is run afresh this many times, and as often without each of its parts. */
 const FRESH_TRIES = 5
 /** The original faults are re-run until the finding has appeared this many times, which estimates its rate to within about 50 %. */
 const ORIGINAL_HITS = 4
@@ -75,6 +76,7 @@ export function search(original: Timeline, period: FindingPeriod, parts: SearchP
 
 class Search {
   readonly #parts: SearchParts
+  readonly #freshTries: number
   readonly #original: Timeline
   /** The original fault schedule, cut off after the finding, with targets given as roles (leader) instead of names (n1). */
   readonly #portable: Timeline
@@ -96,6 +98,7 @@ class Search {
 
   constructor(original: Timeline, period: FindingPeriod, parts: SearchParts) {
     this.#parts = parts
+    this.#freshTries = parts.freshTries ?? FRESH_TRIES
     this.#original = original
     this.#hasRoles = original.faults.some(({ led }) => led !== undefined)
     this.#portable = original.lines ? original : { ...untilFinding(original, period), isByRole: this.#hasRoles }
@@ -192,7 +195,7 @@ class Search {
   /** Runs the best fault schedule without each of its parts in turn, so that all have their counts if the time runs out. */
   async #count(): Promise<void> {
     const isOpen = ({ tally, isRefuted }: Tried): boolean =>
-      !isRefuted && (this.#decide(tally) === 'open' || (!this.#parts.isExact && tally.tries < FRESH_TRIES))
+      !isRefuted && (this.#decide(tally) === 'open' || (!this.#parts.isExact && tally.tries < this.#freshTries))
     for (;;) {
       const open = this.#countsOf(this.#best() as Timeline).filter(({ tried }) => isOpen(tried))
       const ranked = open.map((part) => ({ tried: part.tried, evidence: this.#evidenceFor(part) }))
@@ -209,7 +212,7 @@ class Search {
     const earlier = this.#accepted.slice(0, -1).flatMap((each) => this.#countsOf(each))
     const all = [part, ...earlier.filter(({ text }) => text === part.text)].map(({ tried }) => tried)
     const misses = all.reduce((sum, { tally }) => sum + tally.tries - tally.hits, 0)
-    return misses + (part.isPrimeSuspect ? 2 : 0) + (all.some(isBroken) ? FRESH_TRIES : 0)
+    return misses + (part.isPrimeSuspect ? 2 : 0) + (all.some(isBroken) ? this.#freshTries : 0)
   }
 
   #countsOf(timeline: Timeline): readonly CountedPart[] {
@@ -224,14 +227,14 @@ class Search {
   async #confirm(): Promise<boolean> {
     if (this.#parts.isExact) return true
     const tried = this.#triesOf(this.#best() as Timeline)
-    const isRejected = () => tried.fresh.tries >= FRESH_TRIES && this.#decide(tried.fresh) === 'rejected'
-    while (tried.fresh.tries < FRESH_TRIES || this.#decide(tried.fresh) === 'open') {
+    const isRejected = () => tried.fresh.tries >= this.#freshTries && this.#decide(tried.fresh) === 'rejected'
+    while (tried.fresh.tries < this.#freshTries || this.#decide(tried.fresh) === 'open') {
       if ((await this.#try(tried, true)) === undefined) break
     }
     if (!isRejected() || this.#accepted.length === 0) return true
     if (!this.#isRateKnown) {
       this.#isRateKnown = true
-      await this.#measureOriginal(ORIGINAL_HITS, FRESH_TRIES)
+      await this.#measureOriginal(ORIGINAL_HITS, this.#freshTries)
       return false
     }
     // A larger schedule that cannot be measured any more would be a worse result.
@@ -273,12 +276,12 @@ class Search {
     const best = this.#accepted.at(-1)
     if (best === undefined || this.#parts.isExact) return []
     if (this.#isNarrowing) return this.#runsToSettle(best)
-    return Array(Math.max(0, FRESH_TRIES - this.#triesOf(best).fresh.tries)).fill(best)
+    return Array(Math.max(0, this.#freshTries - this.#triesOf(best).fresh.tries)).fill(best)
   }
 
   /** Returns the runs that it takes to accept such a schedule, to confirm it, and to count the tries without its parts. */
   #runsToSettle(timeline: Timeline): readonly Timeline[] {
-    return Array(FRESH_TRIES * (2 + this.#countsOf(timeline).length)).fill(timeline)
+    return Array(this.#freshTries * (2 + this.#countsOf(timeline).length)).fill(timeline)
   }
 
   #triesOf(timeline: Timeline): Tried {

@@ -17,6 +17,8 @@ import { type ExampleRun, ShrinkTries } from './tries.ts'
 export type ShrinkRunOptions = {
   readonly out: string
   readonly budgetMs: number
+  /** How often the result is run afresh, and without each of its parts. The default is five. */
+  readonly freshTries?: number
   /** This callback receives the best result so far, which is on disk by then. */
   readonly onKept?: (shrunk: ShrunkPlan) => void
 }
@@ -41,6 +43,7 @@ export async function shrinkRun(
   try {
     const { isCutShort } = await search(failed.timeline, failed.period, {
       isExact: failed.isSimulated,
+      freshTries: options.freshTries,
       keyOf: (timeline) => tries.keyOf(timeline),
       shows: (timeline) => tries.shows(timeline),
       hasTimeFor: (timelines) => tries.hasTimeFor(timelines),

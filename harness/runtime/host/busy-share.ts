@@ -12,12 +12,40 @@ export function watchBusyShare(): () => number {
   }
 }
 
-function ticks(): { readonly busy: number; readonly all: number } {
-  let [busy, all] = [0, 0]
+type Sample = ReturnType<typeof ticks> & { readonly atMs: number; readonly clusterMs: number }
+
+/** How busy the processors were in a period, and how many clusters ran on average. */
+export type RecentLoad = { readonly share: number; readonly clusters: number }
+
+/** Keeps the recent load of the processors. Work of low priority gives way to a cluster, so it does not count. */
+export class LoadWatch {
+  readonly #periodMs: number
+  #samples: readonly Sample[] = []
+
+  constructor(periodMs: number) {
+    this.#periodMs = periodMs
+  }
+
+  /** `running` clusters have run since the last call. Returns the load of the last period, or undefined before a whole one has passed. */
+  look(running: number): RecentLoad | undefined {
+    const atMs = performance.now()
+    const last = this.#samples.at(-1)
+    const now = { ...ticks(), atMs, clusterMs: last ? last.clusterMs + running * (atMs - last.atMs) : 0 }
+    const first = this.#samples.findLast((each) => each.atMs <= atMs - this.#periodMs)
+    this.#samples = [...this.#samples.filter((each) => each.atMs >= (first?.atMs ?? 0)), now]
+    if (first === undefined) return undefined
+    const share = (now.busy - now.niced - (first.busy - first.niced)) / Math.max(1, now.all - first.all)
+    return { share, clusters: (now.clusterMs - first.clusterMs) / (atMs - first.atMs) }
+  }
+}
+
+function ticks(): { readonly busy: number; readonly niced: number; readonly all: number } {
+  let [busy, niced, all] = [0, 0, 0]
   for (const { times } of cpus()) {
     const used = times.user + times.nice + times.sys + times.irq
     busy += used
+    niced += times.nice
     all += used + times.idle
   }
-  return { busy, all }
+  return { busy, niced, all }
 }

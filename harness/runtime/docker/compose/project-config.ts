@@ -3,6 +3,7 @@
 import * as v from 'valibot'
 import { UsageError } from '../../../core/errors.ts'
 import { logRulesSchema } from '../../../core/log-pattern.ts'
+import { variationsSchema } from '../../../core/variations.ts'
 
 type Named<Value> = { readonly [name: string]: Value }
 /** Keys that ordeal does not know are passed on to compose as they are. */
@@ -87,6 +88,8 @@ const extension = v.strictObject({
   application: v.optional(v.boolean()),
   /** The lines of the service's log that fail a run, and the crashes to ignore. */
   logs: v.optional(logRulesSchema),
+  /** What `ordeal explore` may vary. */
+  explore: v.optional(variationsSchema),
   /** The misbehaviours to switch off in ordeal's emulator of AWS EventBridge. */
   without: v.optional(v.array(v.string())),
 })
@@ -100,7 +103,7 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
     hint:
       'x-ordeal takes `ready`, which is a shell command or a port, `once: true` for a job that exits, ' +
       '`needed` and `application`, which are true or false, ' +
-      '`logs` with the lists `fail` and `ignore` of texts or /PATTERNS/, and the list `without` for ordeal/eventbridge.',
+      '`logs` with the lists `fail` and `ignore` of texts or /PATTERNS/, `explore` as in docs/reference/exploring.md, and the list `without` for ordeal/eventbridge.',
   })
 }
 

@@ -63,8 +63,10 @@ export function nodesOfProject(
   )
   const keepsData = roles.every(({ role, kind }) => kind === 'bystander' || hasVolume(config, role, system))
   const region = regionOf(config.services[nodes[0]?.service ?? ''])
+  const variations = all.map((name) => declared(name).explore).find(Boolean)
   return {
     ...(keepsData && { keepsData }),
+    ...(variations && { variations }),
     ...(system && hasOwnClients && { project: withClients.flatMap((name) => textsOf(config, name)) }),
     ...(standIn !== undefined && { standIn: { service: standIn, region } }),
     containers: nodes.map(({ name }) => name),

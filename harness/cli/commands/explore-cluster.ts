@@ -1,0 +1,69 @@
+/** `ordeal explore` on a real cluster is a suite of one cell, which needs no file. */
+import { randomInt } from 'node:crypto'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { isLocal } from '../../contracts/system.ts'
+import { UsageError } from '../../core/errors.ts'
+import { dashed, rowsIn, type TypedOptions } from '../../core/option-rows.ts'
+import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
+import { RUNS_MAX } from '../../suite/seeds.ts'
+import { planSuite, type ReadyCell } from '../../suite/suite-plan.ts'
+import type { KubernetesOptions } from '../kubernetes/on-kubernetes.ts'
+import { interruptible } from '../terminal/interruptible.ts'
+import { printMessage } from '../terminal/output.ts'
+import { suite } from './suite.ts'
+
+export type ClusterOptions = TypedOptions & Omit<KubernetesOptions, 'retries' | 'time'> & { readonly on?: string }
+
+const BUDGET = '1h'
+const JOBS_MAX = 8
+/** Reports name this where a suite has its file. */
+const COMMAND = 'ordeal explore'
+const OF_SIMULATOR = ['bug', 'standard', 'untilFailure', 'keep', 'expect']
+
+export async function exploreCluster(typed: ClusterOptions): Promise<number> {
+  const unfit = OF_SIMULATOR.find((name) => name in typed)
+  if (unfit !== undefined)
+    throw new UsageError(
+      'BAD_OPTION',
+      `--${dashed(unfit)} is for simulated systems, and this explores a real cluster`,
+      {
+        hint: 'Leave it out. `ordeal explore --help` lists the options for real clusters.',
+      },
+    )
+  // The cell has these options, and the suite would read them in its own way.
+  const { seeds, time: _, ...rest } = typed
+  const { budget = seeds === undefined ? BUDGET : undefined } = typed
+  const definition = { ...cellOf(typed), ...(seeds !== undefined && { seeds: rangeOf(seeds, typed.firstSeed) }) }
+  const options = { ...rest, definition, retries: '2', ...(budget !== undefined && { budget }) }
+  const [cell] = (await planSuite(COMMAND, options)).cells as [ReadyCell]
+  const out = typed.out === 'runs' ? join('runs', `explore-${cell.system.name}`) : typed.out
+  if (typed.on !== undefined)
+    return (await import('../kubernetes/on-kubernetes.ts')).onKubernetes(COMMAND, { ...options, out })
+  // A suite would only count this error, whereas the user should hear at once that the machine lacks something.
+  await interruptible(cell.getImages, () => 'nothing was started')
+  if (budget !== undefined)
+    printMessage(`exploring ${cell.exploration?.scope.subject} for ${budget}; Ctrl-C keeps what was found`)
+  // Local processes and the user's own command may take a fixed port or file.
+  const findsRoom = typed.jobs === undefined && !isLocal(cell.system) && typed.before === undefined
+  const jobs = findsRoom && { findsRoom, jobs: String(Math.min(JOBS_MAX, availableParallelism())) }
+  return suite(COMMAND, { ...options, out, ...jobs })
+}
+
+/** Returns the options as a suite file would have them. */
+function cellOf(typed: TypedOptions): object {
+  const given = rowsIn('exploration cell').filter(({ name }) => typed[name] !== undefined)
+  const entries = given.map(({ name, key, kind }) => [
+    key,
+    kind.form === 'mapping' ? parseSettings(typed[name] as string[]) : typed[name],
+  ])
+  return { ...Object.fromEntries(entries), name: typed.name ?? 'exploration', explore: true }
+}
+
+/** Here `--seeds` is a count, as it is in the simulator. */
+function rangeOf(seeds: string, firstSeed: string | undefined): string {
+  const length = integer('seeds', seeds, 1, RUNS_MAX)
+  const first =
+    firstSeed === undefined ? randomInt(SEED_MAX - length) : integer('first-seed', firstSeed, 0, SEED_MAX - length + 1)
+  return `${first}..${first + length - 1}`
+}

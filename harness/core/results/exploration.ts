@@ -1,0 +1,154 @@
+/** What an exploration stores. Journals hold the draws, so each type here has a schema. */
+import * as v from 'valibot'
+
+const texts = v.pipe(v.array(v.string()), v.readonly())
+const whole = v.pipe(v.number(), v.integer(), v.minValue(0))
+const hitCount = v.object({ hits: whole, tries: whole })
+const row = v.object({ label: v.string(), text: v.string() })
+
+/** What an exploration could draw. It is known before the first run, and is the same in every shard. */
+export const scopeSchema = v.object({
+  /** The system with its version or image, such as 'etcd 3.6.0'. */
+  subject: v.string(),
+  workloads: texts,
+  faults: texts,
+  events: texts,
+  /** The faults that no seed can draw, with the reason and the remedy. */
+  untested: v.array(v.object({ what: texts, why: v.string() })),
+  failsOnUnspecified: v.exactOptional(v.literal(true)),
+})
+
+/** The test that a seed stands for. `settings` has only those that were drawn. */
+const testSchema = v.object({
+  workload: v.string(),
+  nodes: whole,
+  rate: v.number(),
+  timeMs: v.number(),
+  faults: texts,
+  settings: texts,
+  upgradeTo: v.exactOptional(v.string()),
+})
+
+/** The smallest plan that showed a finding again. Its `folder` is relative to the original run's, and its `command` reads ./plan.yaml. */
+const smallestSchema = v.object({
+  plan: v.string(),
+  faults: whole,
+  settings: texts,
+  /** The texts of its faults, such as 'kill leader at 2 s'. */
+  steps: texts,
+  runs: hitCount,
+  /** Sentences on the parts that the finding needs, as far as the tries have proved that. */
+  needed: v.string(),
+  folder: v.string(),
+  command: v.string(),
+})
+
+/** What came of repeating and shrinking a finding. */
+const followUpSchema = v.object({
+  tries: whole,
+  seconds: v.number(),
+  smallest: v.exactOptional(smallestSchema),
+  /** The error that kept the tries from being made. */
+  error: v.exactOptional(v.string()),
+})
+
+/** A finding as one run showed it. */
+const occurrenceSchema = v.object({
+  /** `known` and baselines accept the finding by this name. */
+  name: v.string(),
+  kind: v.picklist(['anomaly', 'failure', 'crash']),
+  headline: v.string(),
+  /** Findings are listed in the order of this number, the worst first. */
+  rank: v.number(),
+  rows: v.array(row),
+  /** The operations and log lines that show it. */
+  evidence: v.string(),
+  /** If present, the run broke no promise, and this sentence says why. */
+  unspecified: v.exactOptional(v.string()),
+  /** The crash is in code that ordeal calls only to observe the cluster, so it fails nothing. */
+  isOfObservation: v.exactOptional(v.literal(true)),
+  /** The bugs of the system's list that have this symptom. */
+  bugs: texts,
+  followUp: v.exactOptional(followUpSchema),
+})
+
+/** What one seed tested and found. */
+export const drawSchema = v.object({
+  test: testSchema,
+  /** The system with the version that ran. */
+  subject: v.string(),
+  /** The command that makes the same test anew. */
+  command: v.string(),
+  /** The fault families that a measurement confirmed. */
+  inForce: texts,
+  events: texts,
+  /** The time for which the clients were at work. */
+  clientSeconds: v.number(),
+  /** The size of the run's folder. */
+  bytes: whole,
+  findings: v.pipe(v.array(occurrenceSchema), v.readonly()),
+  /** The first reason why the run reached no conclusion. It is absent if the run was valid or had a finding. */
+  doubt: v.exactOptional(v.object({ code: v.string(), sentence: v.string() })),
+  /** If present, this entry replaces the seed's earlier one, to which it adds the follow-up of the finding with this name. */
+  followedUp: v.exactOptional(v.string()),
+})
+
+export type ExplorationScope = v.InferOutput<typeof scopeSchema>
+export type DrawnTest = v.InferOutput<typeof testSchema>
+export type SmallestPlan = v.InferOutput<typeof smallestSchema>
+export type FollowUp = v.InferOutput<typeof followUpSchema>
+export type Occurrence = v.InferOutput<typeof occurrenceSchema>
+export type DrawRecord = v.InferOutput<typeof drawSchema>
+
+/** A finding with all runs that showed it. Its fields come from the run that shows it best. */
+export type ExplorationFinding = Occurrence & {
+  /** The seeds that showed it. */
+  readonly seeds: readonly number[]
+  /** The names and headlines of the lesser findings that came in exactly the same runs. */
+  readonly companions: readonly Pick<Occurrence, 'name' | 'headline'>[]
+  /** How long its shard had searched when the finding first came. */
+  readonly firstAfterSeconds: number
+  /** True if it makes the exploration fail. */
+  readonly isFailing: boolean
+  /** The reason under which the user lists it as known. */
+  readonly known?: string
+  readonly example: Pick<DrawRecord, 'test' | 'subject' | 'command'> & {
+    readonly seed: number
+    readonly folder?: string
+  }
+}
+
+/** The draws that reached no conclusion for one reason, with the words and the folder of one of them. */
+export type OpenDraws = {
+  readonly code: string
+  readonly sentence: string
+  readonly seeds: readonly number[]
+  readonly folder?: string
+}
+
+/** In how many runs each workload, fault, setting or event occurred. */
+export type RunCounts = { readonly [name: string]: number }
+
+export type ExplorationResult = ExplorationScope & {
+  /** The worst comes first. */
+  readonly findings: readonly ExplorationFinding[]
+  readonly concluded: number
+  readonly inconclusive: readonly OpenDraws[]
+  /** The number of draws that the budget stopped. */
+  readonly stopped: number
+  readonly seconds: { readonly search: number; readonly clients: number; readonly followUps: number }
+  /** These count the runs that reached a conclusion. */
+  readonly tested: { readonly [what in 'workloads' | 'sizes' | 'faults' | 'settings' | 'events']: RunCounts }
+}
+
+/** Returns true if the finding fails an exploration, unless the user has listed it as known. */
+export function counts(
+  { unspecified, isOfObservation }: Occurrence,
+  { failsOnUnspecified }: ExplorationScope,
+): boolean {
+  return !isOfObservation && (unspecified === undefined || failsOnUnspecified === true)
+}
+
+export function drawsIn({ concluded, inconclusive }: ExplorationResult): number {
+  return inconclusive.reduce((sum, { seeds }) => sum + seeds.length, concluded)
+}

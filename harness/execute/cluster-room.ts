@@ -1,0 +1,32 @@
+/** Decides whether this machine can run one more cluster beside those of an exploration. Overload would cost conclusions. */
+import { LoadWatch } from '../runtime/host/busy-share.ts'
+
+/** This is long enough to include a cluster's start or its checks, which cost more than its main phase. */
+const PERIOD_MS = 45_000
+/** With one more cluster, the processors may be in use for this share of the time. The rest is for the peaks. */
+const SHARE_MAX = 0.7
+
+export class ClusterRoom {
+  readonly #load: Pick<LoadWatch, 'look'>
+  /** How many clusters fit by the engine's cores, memory and subnets. It is 1 until the first cluster has been weighed. */
+  #fitting = 1
+  #isWeighed = false
+
+  constructor(load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS)) {
+    this.#load = load
+  }
+
+  /** `prefix` begins the name of a cluster that has just started. */
+  async weigh(prefix: string): Promise<void> {
+    if (this.#isWeighed) return
+    this.#isWeighed = true
+    const { roomFor } = await import('../runtime/docker/room.ts')
+    this.#fitting = await roomFor(prefix).catch(() => 1)
+  }
+
+  /** Other work on the machine counts as a cost of the clusters, so a busy machine gets no further one. */
+  hasRoom(running: number): boolean {
+    const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
+    return running < this.#fitting && (share / clusters) * (running + 1) <= SHARE_MAX
+  }
+}

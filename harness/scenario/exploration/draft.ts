@@ -1,0 +1,64 @@
+/**
+ * A draft is a test that is being drawn. It takes a change only if `ordeal run` would accept the result, so the rules of what goes
+ * together stay where they are, and an exploration never draws what cannot work.
+ */
+import { declaredBy } from '../../contracts/declared-by.ts'
+import { UsageError } from '../../core/errors.ts'
+import type { ResolvedScenario } from '../parts.ts'
+import type { RunPreparer } from '../prepare-run.ts'
+import type { ScenarioOptions } from '../scenario-options.ts'
+import { givesUpGuarantee, type Promises } from './promised-faults.ts'
+
+/** What the user has given, which no draw changes. `settings` has the names of those from `--set` and from files. */
+export type Fixed = { readonly options: ScenarioOptions; readonly settings: ReadonlySet<string> }
+
+export class Draft {
+  readonly #preparer: RunPreparer
+  readonly #fixed: Fixed
+  /** The options that were drawn. `set` lacks the user's own assignments. */
+  readonly drawn: ScenarioOptions
+  readonly run: ResolvedScenario
+
+  /** Throws UsageError if the options do not go together. */
+  constructor(preparer: RunPreparer, fixed: Fixed, drawn: ScenarioOptions) {
+    this.#preparer = preparer
+    this.#fixed = fixed
+    this.drawn = drawn
+    this.run = preparer.draftWith(withDrawn(fixed.options, drawn))
+  }
+
+  /** The options of the run, with those of the user. */
+  get options(): ScenarioOptions {
+    return withDrawn(this.#fixed.options, this.drawn)
+  }
+
+  get promises(): Promises {
+    return { rows: declaredBy(this.run, this.run.scenario).promises ?? [], all: this.run.system.promises }
+  }
+
+  /** Returns the draft with these options, or undefined if they cannot work. Those that the user has given stay as they are. */
+  with(changes: ScenarioOptions): Draft | undefined {
+    try {
+      return new Draft(this.#preparer, this.#fixed, { ...this.drawn, ...changes })
+    } catch (error) {
+      if (error instanceof UsageError) return undefined
+      throw error
+    }
+  }
+
+  /** Returns the draft with an assignment such as 'snapshots=often', or undefined if it is not free, cannot work or is not safe. */
+  withSetting(assignment: string): Draft | undefined {
+    const [name = ''] = assignment.split('=')
+    const set = this.drawn.set ?? []
+    if (this.#fixed.settings.has(name)) return undefined
+    const next = this.with({ set: [...set.filter((each) => !each.startsWith(`${name}=`)), assignment] })
+    const givenUp = ({ promises }: Draft): number => promises.rows.filter(givesUpGuarantee).length
+    return next && givenUp(next) <= givenUp(this) ? next : undefined
+  }
+}
+
+/** Joins the drawn options with the user's, which win. */
+export function withDrawn(given: ScenarioOptions, drawn: ScenarioOptions): ScenarioOptions {
+  const env = [...(drawn.env ?? []), ...(given.env ?? [])]
+  return { ...drawn, ...given, set: [...(drawn.set ?? []), ...(given.set ?? [])], ...(env.length > 0 && { env }) }
+}

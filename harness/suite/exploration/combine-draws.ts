@@ -1,0 +1,155 @@
+/** Makes the analysis of an exploration from the entries of all its shards. The same finding in many runs becomes one. */
+import {
+  counts,
+  type DrawRecord,
+  type ExplorationFinding,
+  type ExplorationResult,
+  type ExplorationScope,
+  type Occurrence,
+  type OpenDraws,
+  type RunCounts,
+} from '../../core/results/exploration.ts'
+import { isCovered, type KnownAnomalies, type TimedRun } from '../../core/results/suite-result.ts'
+import type { JournalEntry } from '../journal.ts'
+
+/** An entry, with the id of the journal that has it. The entries of a journal must be in their order. */
+export type EntryOfShard = JournalEntry & { readonly journal: { readonly id: string } }
+
+/** `afterSeconds` is the time of this run and of all that its journal has before it. */
+type Draw = { readonly run: TimedRun & { readonly draw: DrawRecord }; readonly afterSeconds: number }
+type Seen = Draw & { readonly finding: Occurrence }
+
+export type CombinedDraws = { readonly runs: readonly TimedRun[]; readonly exploration: ExplorationResult }
+
+export function combineDraws(
+  scope: ExplorationScope,
+  known: KnownAnomalies,
+  entries: readonly EntryOfShard[],
+): CombinedDraws {
+  const { draws, unjudged, followUpSeconds } = drawsAmong(entries)
+  const concluded = draws.map(({ run }) => run).filter(({ draw }) => draw.doubt === undefined)
+  const tally = (namesOf: (draw: DrawRecord) => readonly string[]) =>
+    countsOf(concluded.flatMap(({ draw }) => namesOf(draw)))
+  const exploration: ExplorationResult = {
+    ...scope,
+    findings: findingsOf(draws, scope, known),
+    concluded: concluded.length,
+    inconclusive: inconclusiveAmong(draws, unjudged),
+    stopped: unjudged.filter((entry) => 'cutOff' in entry).length,
+    seconds: {
+      search: sum(entries.map(secondsOf)) - followUpSeconds,
+      clients: sum(draws.map(({ run }) => run.draw.clientSeconds)),
+      followUps: followUpSeconds,
+    },
+    tested: {
+      workloads: tally(({ test }) => [test.workload]),
+      sizes: tally(({ test }) => [String(test.nodes)]),
+      // A plan such as `aimed` counts besides the families that it injected.
+      faults: tally(({ test, inForce }) => [
+        ...new Set([...inForce, ...test.faults.filter((each) => !scope.faults.includes(each))]),
+      ]),
+      settings: tally(({ test }) => test.settings),
+      events: tally(({ events }) => events),
+    },
+  }
+  return { runs: concluded.sort((a, b) => a.seed - b.seed), exploration }
+}
+
+/** A later entry of the same seed and journal is a follow-up, and replaces the run. If the follow-up was stopped, only its time counts. */
+function drawsAmong(entries: readonly EntryOfShard[]) {
+  const draws = new Map<string, Draw>()
+  const elapsed = new Map<string, number>()
+  const unjudged: JournalEntry[] = []
+  let followUpSeconds = 0
+  for (const { journal, ...entry } of entries) {
+    const key = `${journal.id} ${entry.seed}`
+    const earlier = draws.get(key)
+    const afterSeconds = (elapsed.get(journal.id) ?? 0) + secondsOf(entry)
+    elapsed.set(journal.id, afterSeconds)
+    if (earlier !== undefined) followUpSeconds += secondsOf(entry)
+    if ('status' in entry && entry.draw !== undefined) {
+      const { cell: _, ...run } = { ...entry, draw: entry.draw, seconds: earlier?.run.seconds ?? entry.seconds }
+      draws.set(key, { run, afterSeconds: earlier?.afterSeconds ?? afterSeconds })
+    } else if (earlier === undefined) unjudged.push(entry)
+  }
+  return { draws: [...draws.values()], unjudged, followUpSeconds }
+}
+
+function findingsOf(
+  draws: readonly Draw[],
+  scope: ExplorationScope,
+  known: KnownAnomalies,
+): readonly ExplorationFinding[] {
+  const all = draws.flatMap((draw) => draw.run.draw.findings.map((finding) => ({ ...draw, finding })))
+  const findings = [...Map.groupBy(all, ({ finding }) => finding.name).values()]
+    .map((seen) => findingOf(seen, scope, known))
+    .sort(
+      (a, b) =>
+        Number(counts(b, scope)) - Number(counts(a, scope)) || a.rank - b.rank || b.seeds.length - a.seeds.length,
+    )
+  // Symptoms that never came apart are one finding. A crash has a name of its own, so it stays apart.
+  const keyOf = (each: ExplorationFinding) =>
+    each.kind === 'crash' ? each.name : [each.seeds, each.isFailing, each.known, counts(each, scope)].join()
+  return [...Map.groupBy(findings, keyOf).values()].map(([worst, ...lesser]) => ({
+    ...(worst as ExplorationFinding),
+    companions: lesser.map(({ name, headline }) => ({ name, headline })),
+  }))
+}
+
+function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownAnomalies): ExplorationFinding {
+  const { finding, run } = seen.toSorted(compareExamples)[0] as Seen
+  const reason = Object.entries(known).find(([name]) => isCovered(finding.name, [name]))?.[1]
+  const { test, subject, command } = run.draw
+  return {
+    ...finding,
+    // Whether a bug fits depends on the faults of a run too.
+    bugs: [...new Set(seen.flatMap((each) => each.finding.bugs))],
+    seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
+    companions: [],
+    firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds)),
+    isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
+    ...(reason !== undefined && { known: reason }),
+    example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: run.folder }) },
+  }
+}
+
+/** The best example breaks a promise, has the smallest plan, has had a follow-up, and still has its files. */
+function compareExamples(a: Seen, b: Seen): number {
+  const costsOf = ({ finding, run }: Seen): readonly number[] => [
+    Number(finding.unspecified !== undefined),
+    finding.followUp?.smallest?.faults ?? Number.MAX_SAFE_INTEGER,
+    Number(finding.followUp === undefined),
+    Number(run.folder === undefined),
+    finding.rank,
+  ]
+  const other = costsOf(b)
+  return costsOf(a).reduce((order, cost, i) => order || cost - (other[i] as number), 0)
+}
+
+function inconclusiveAmong(draws: readonly Draw[], unjudged: readonly JournalEntry[]): readonly OpenDraws[] {
+  const all = [
+    ...draws.flatMap(({ run: { draw, seed, folder } }) => (draw.doubt ? { ...draw.doubt, seed, folder } : [])),
+    ...unjudged.flatMap((entry) =>
+      'error' in entry ? { code: 'error', sentence: entry.error, seed: entry.seed, folder: undefined } : [],
+    ),
+  ]
+  return [...Map.groupBy(all, ({ code }) => code)]
+    .map(([code, same]) => {
+      const { sentence, folder } = same.find((each) => each.folder !== undefined) ?? (same[0] as (typeof all)[number])
+      return { code, sentence, seeds: same.map(({ seed }) => seed).sort((a, b) => a - b), ...(folder && { folder }) }
+    })
+    .sort((a, b) => b.seeds.length - a.seeds.length)
+}
+
+function countsOf(names: readonly string[]): RunCounts {
+  const groups = [...Map.groupBy(names, (name) => name)].sort(([, a], [, b]) => b.length - a.length)
+  return Object.fromEntries(groups.map(([name, same]) => [name, same.length]))
+}
+
+function secondsOf(entry: JournalEntry): number {
+  return ('seconds' in entry && entry.seconds) || 0
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((a, b) => a + b, 0)
+}

@@ -1,0 +1,118 @@
+/** Decides when an exploration follows up a finding, and which seeds it skips. It reads no clock: the journal's entries have the times. */
+import { Random } from '../../core/random.ts'
+import { counts, type DrawnTest, type DrawRecord, type Occurrence } from '../../core/results/exploration.ts'
+import { isCovered, type TimedRun } from '../../core/results/suite-result.ts'
+import type { JournalEntry } from '../journal.ts'
+import type { FollowUpOrder, Guide } from '../runner-contract.ts'
+import type { Judging } from './judged-draw.ts'
+
+/** Follow-ups get at most this share of the budget, and of the time that the exploration has had so far. */
+const FOLLOW_UP_SHARE = 1 / 3
+/** Follow-ups wait until each can have the `wanted` time, or the budget is about to end. With less than `least`, hardly a try fits. */
+const FOLLOW_UP_MS = { least: 2 * 60_000, wanted: 10 * 60_000, most: 15 * 60_000 }
+/** A follow-up needs this long to remove its last cluster and to write its reports. */
+const CLOSING_MS = 15_000
+/** The tests that show one bug may show others too, so some of them are always kept. */
+const AVOIDED_MAX = 0.75
+
+type DrawnRun = TimedRun & { readonly draw: DrawRecord }
+
+export type GuideParts = Judging & {
+  testOf(seed: number): DrawnTest
+  /** Returns false if this machine lacks an image or a kernel feature that the test needs. */
+  isPossible(test: DrawnTest): boolean
+}
+
+export class ExplorationGuide implements Guide {
+  readonly #parts: GuideParts
+  readonly #runs = new Map<number, DrawnRun>()
+  readonly #followed = new Set<string>()
+  /** The seed whose follow-up is under way. Two at once could both replace the entry of one run. */
+  #following: number | undefined
+  #searchMs = 0
+  #followUpMs = 0
+
+  constructor(parts: GuideParts) {
+    this.#parts = parts
+  }
+
+  note(entry: JournalEntry): void {
+    const ms = 1000 * (('seconds' in entry && entry.seconds) || 0)
+    const isFollowUp = entry.seed === this.#following
+    if (isFollowUp) this.#following = undefined
+    if (isFollowUp) this.#followUpMs += ms
+    else this.#searchMs += ms
+    if ('status' in entry && entry.draw !== undefined) this.#runs.set(entry.seed, { ...entry, draw: entry.draw })
+  }
+
+  avoids(seed: number, leftMs: number): boolean {
+    const test = this.#parts.testOf(seed)
+    if (!this.#parts.isPossible(test) || test.timeMs + this.#overheadMs() > leftMs) return true
+    return Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
+  }
+
+  nextFollowUp(leftMs: number, budgetMs: number): FollowUpOrder | undefined {
+    const pending = this.#following === undefined ? this.#pending() : []
+    const earnedMs = (this.#searchMs * FOLLOW_UP_SHARE) / (1 - FOLLOW_UP_SHARE)
+    const creditMs = Math.min(earnedMs, FOLLOW_UP_SHARE * budgetMs) - this.#followUpMs
+    const usableMs = Math.min(creditMs, leftMs - CLOSING_MS)
+    const isDue = creditMs >= pending.length * FOLLOW_UP_MS.wanted || leftMs <= creditMs + this.#usualRunMs()
+    const [next] = pending
+    if (next === undefined || !isDue || usableMs < FOLLOW_UP_MS.least) return undefined
+    this.#followed.add(next.finding.name)
+    this.#following = next.run.seed
+    const shareMs = Math.max(2 * FOLLOW_UP_MS.least, usableMs / pending.length)
+    return { run: next.run, finding: next.finding.name, budgetMs: Math.min(shareMs, usableMs, FOLLOW_UP_MS.most) }
+  }
+
+  /** Returns the findings that await their follow-up, the worst first, each with the shortest of its kept runs. */
+  #pending(): readonly { readonly run: DrawnRun; readonly finding: Occurrence }[] {
+    const { scope, known = {} } = this.#parts
+    const isOpen = ({ name, isOfObservation }: Occurrence): boolean =>
+      !isOfObservation && !this.#followed.has(name) && !isCovered(name, Object.keys(known))
+    const all = [...this.#runs.values()]
+      .filter(({ folder }) => folder !== undefined)
+      .flatMap((run) => run.draw.findings.filter(isOpen).map((finding) => ({ run, finding })))
+      .sort(
+        (a, b) =>
+          Number(counts(b.finding, scope)) - Number(counts(a.finding, scope)) ||
+          a.finding.rank - b.finding.rank ||
+          a.run.draw.test.timeMs - b.run.draw.test.timeMs,
+      )
+    return all.filter(({ finding }, i) => all.findIndex((each) => each.finding.name === finding.name) === i)
+  }
+
+  /**
+   * Estimates the chance that the test shows an old finding. A finding is taken to need what all its runs had in common, and the chance
+   * is how often the runs with those features showed it.
+   */
+  #chanceOfRepeat(test: DrawnTest): number {
+    const draws = [...this.#runs.values()].map(({ draw }) => ({ ...draw, features: featuresOf(draw.test) }))
+    const names = new Set(
+      draws.flatMap(({ findings }) => findings.flatMap((each) => (each.isOfObservation ? [] : each.name))),
+    )
+    const chances = [...names].map((name) => {
+      const hits = draws.filter(({ findings }) => findings.some((each) => each.name === name))
+      const needed = hits.map(({ features }) => features).reduce((a, b) => a.intersection(b))
+      if (!needed.isSubsetOf(featuresOf(test))) return 0
+      return hits.length / draws.filter(({ features }) => needed.isSubsetOf(features)).length
+    })
+    return Math.max(0, ...chances)
+  }
+
+  /** Returns the usual time that a run takes beyond its main phase. */
+  #overheadMs(): number {
+    const plain = [...this.#runs.values()].filter(({ draw }) => draw.followedUp === undefined)
+    const overheads = plain.map(({ seconds, draw }) => 1000 * seconds - draw.test.timeMs).sort((a, b) => a - b)
+    return Math.max(0, overheads[overheads.length >> 1] ?? 0)
+  }
+
+  /** The next run will take about this long, and must not use up the time of the follow-ups. */
+  #usualRunMs(): number {
+    return this.#searchMs / Math.max(1, this.#runs.size)
+  }
+}
+
+function featuresOf({ workload, nodes, faults, settings }: DrawnTest): ReadonlySet<string> {
+  return new Set([`workload ${workload}`, `nodes ${nodes}`, ...faults, ...settings])
+}

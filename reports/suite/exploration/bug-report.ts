@@ -1,0 +1,36 @@
+/** Drafts a bug report in Markdown from one finding. It says what was seen and how to see it again, and names no cause. */
+import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
+import { capitalized } from '../../format.ts'
+import { plain, verbatim } from '../markdown.ts'
+import { bugsText, companionsText, followUpText, frequencyText, testText } from './sentences.ts'
+
+export function bugReport(finding: ExplorationFinding, exploration: ExplorationResult): string {
+  const { headline, rows, evidence, example, followUp, unspecified } = finding
+  const sentences = [...rows.map(({ text }) => text), companionsText(finding), unspecified, bugsText(finding)]
+  const frequency = `Random tests showed it in ${frequencyText(finding, exploration)}. It ${followUp ? '' : 'was '}${followUpText(followUp)}.`
+  return `${[
+    `# ${plain(example.subject)}: ${plain(headline)}`,
+    '## What happened',
+    ...sentences.flatMap((text) => (text ? plain(text) : [])),
+    ...(evidence === '' ? [] : [verbatim(evidence)]),
+    '## How to reproduce it',
+    plain(frequency),
+    ...stepsOf(finding),
+  ].join('\n\n')}\n`
+}
+
+function stepsOf({ example, followUp }: ExplorationFinding): readonly string[] {
+  const { smallest } = followUp ?? {}
+  if (smallest === undefined)
+    return [
+      plain(`One of them ran ${testText(example.test)}. With ordeal, this command makes the same test:`),
+      verbatim(example.command),
+    ]
+  return [
+    'With ordeal, save this as `plan.yaml`:',
+    verbatim(smallest.plan.trimEnd()),
+    'Then run:',
+    verbatim(smallest.command),
+    plain(capitalized(smallest.needed)),
+  ]
+}

@@ -1,0 +1,62 @@
+/** Shows one finding of an exploration: what was seen, how often, its smallest plan, and how to repeat and report it. */
+import { quoted } from '../../../harness/core/replay-command.ts'
+import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
+import { capitalized } from '../../format.ts'
+import { definition, details, tag } from '../../html/blocks.ts'
+import { type Content, html, type Markup, ownLines } from '../../html/markup.ts'
+import { commandBox } from '../failure-card.ts'
+import { seedLabel } from '../rows.ts'
+import { linked } from '../run-table.ts'
+import { bugReport } from './bug-report.ts'
+import { bugsText, companionsText, folderOf, followUpText, frequencyText, minutesText, testText } from './sentences.ts'
+
+/** `command` has the words that start ordeal in the user's shell. */
+export type FindingPlace = { readonly number: number; readonly command: string; readonly picture: Content }
+
+export function findingCard(
+  finding: ExplorationFinding,
+  exploration: ExplorationResult,
+  { number, command, picture }: FindingPlace,
+): Markup {
+  const { name, headline, evidence, example, followUp, known } = finding
+  const { smallest } = followUp ?? {}
+  const folder = folderOf(finding)
+  const inShell = (text: string): string => text.replace(/^ordeal(?= )/, () => command)
+  const body = ownLines(
+    html`<div class="finding-head"><h3>${number}. ${linked(headline, folder)}</h3><code>${name}</code>${known !== undefined && tag('setting', 'known')}</div>`,
+    html`<dl class="cause">${rowsOf(finding, exploration)}</dl>`,
+    picture,
+    smallest && details('The smallest plan', html`<pre>${smallest.plan}</pre>`, undefined, smallest.faults > 0),
+    evidence !== '' &&
+      details('Operations and log lines', html`<pre>${evidence}</pre>`, undefined, picture === undefined),
+    folder === undefined
+      ? commandBox(`again-${number}`, 'Make the same test again', inShell(example.command))
+      : commandBox(`again-${number}`, 'Run it again from its files', `${command} run ${quoted(folder)}`, folder),
+    details(
+      'Draft of a bug report',
+      commandBox(`draft-${number}`, 'Markdown', bugReport(finding, exploration)),
+      'draft',
+    ),
+  )
+  return html`<div class="finding" id="finding-${number}">${body}</div>`
+}
+
+function rowsOf(finding: ExplorationFinding, exploration: ExplorationResult): Content {
+  const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known } = finding
+  const { smallest } = followUp ?? {}
+  const settings = smallest?.settings ?? example.test.settings
+  const often = `${frequencyText(finding, exploration)} (${seedLabel(seeds)}), first after ${minutesText(firstAfterSeconds)} of runs.`
+  const ofVersion = example.subject === exploration.subject ? '' : ` It ran on ${example.subject}.`
+  const all: readonly (readonly [string, Content])[] = [
+    ...rows.map(({ label, text }) => [capitalized(label), text] as const),
+    ['With it', companionsText(finding)],
+    ['Unspecified', unspecified],
+    ['Known bug', bugsText(finding)],
+    ['Listed as known', known],
+    ['How often', often],
+    ['Found by', html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion}`],
+    ['Repeated', `It ${followUp ? '' : 'was '}${followUpText(followUp)}. ${smallest?.needed ?? ''}`],
+    ['Settings', settings.length > 0 && settings.map((each) => html`<code>${each}</code> `)],
+  ]
+  return all.map(([term, description]) => description && definition(term, description))
+}

@@ -1,0 +1,123 @@
+/** Words the results of an exploration, in the same way for the terminal, the page, JUnit and the drafts of bug reports. */
+import {
+  counts,
+  type DrawnTest,
+  type DrawRecord,
+  drawsIn,
+  type ExplorationFinding,
+  type ExplorationResult,
+  type FollowUp,
+  type RunCounts,
+} from '../../../harness/core/results/exploration.ts'
+import { count, counted, listed } from '../../format.ts'
+
+/** The findings in the groups in which they are shown. Only the first can fail an exploration. */
+export type FindingGroups = {
+  readonly [group in 'counting' | 'unspecified' | 'ofObservation']: readonly ExplorationFinding[]
+}
+
+export function groupsOf(exploration: ExplorationResult): FindingGroups {
+  const groups = Object.groupBy(exploration.findings, (finding) =>
+    counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified',
+  )
+  return { counting: [], unspecified: [], ofObservation: [], ...groups }
+}
+
+/** Returns a text such as '2 findings in 41 runs of rabbitmq 4.2.5'. */
+export function explorationHeadline(exploration: ExplorationResult): string {
+  const { counting, unspecified } = groupsOf(exploration)
+  const known = counting.filter((finding) => finding.known !== undefined).length
+  const found = counting.length === 0 ? 'No finding' : counted(counting.length, 'finding')
+  const apart = unspecified.length === 0 ? '' : ', but damage under unspecified conditions'
+  const ofKnown = known === 0 ? '' : `, ${count(known)} of them known`
+  return `${found} in ${counted(exploration.concluded, 'run')} of ${exploration.subject}${ofKnown}${counting.length === 0 ? apart : ''}`
+}
+
+/** Says what one run tested and found, for its line of progress. */
+export function drawText({ test, findings, doubt, followedUp }: DrawRecord): string {
+  const followUp = findings.find(({ name }) => name === followedUp)?.followUp
+  if (followUp !== undefined) return `${followedUp}: ${followUpText(followUp)}`
+  const names = findings.map(({ name, unspecified }) => (unspecified === undefined ? name : `${name} (unspecified)`))
+  const open = doubt === undefined ? [] : [`no conclusion (${doubt.code})`]
+  return `${test.workload} under ${test.faults.join(', ') || 'no fault'}: ${[...names, ...open].join(', ') || 'valid'}`
+}
+
+export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo }: DrawnTest): string {
+  const load = `${workload} on ${counted(nodes, 'node')} at up to ${count(rate)} operations a second`
+  const upgrade = upgradeTo === undefined ? '' : `, with an upgrade to ${upgradeTo}`
+  return `${load}, for ${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
+}
+
+export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {
+  return `${count(seeds.length)} of ${counted(drawsIn(exploration), 'draw')}`
+}
+
+/** The plan is known to be enough. Only `needed` says whether its parts are necessary. */
+export function followUpText(followUp: FollowUp | undefined): string {
+  if (followUp === undefined) return 'not repeated or shrunk'
+  const { smallest, tries, error } = followUp
+  if (error !== undefined) return `could not be repeated: ${error.split('\n')[0]}`
+  if (smallest === undefined)
+    return tries === 0
+      ? 'the time was too short to repeat it'
+      : `did not come again in ${counted(tries, 'try', 'tries')}`
+  const { faults, steps, runs } = smallest
+  const plan = faults === 0 ? 'without any fault' : `with ${counted(faults, 'fault')}`
+  const named = faults > 0 && faults <= 2 ? ` (${steps.join('; ')})` : ''
+  return `came again ${plan}${named} in ${runs.hits} of ${counted(runs.tries, 'try', 'tries')}`
+}
+
+export function bugsText({ bugs }: ExplorationFinding): string | undefined {
+  return bugs.length === 0
+    ? undefined
+    : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
+}
+
+export function companionsText({ companions }: ExplorationFinding): string | undefined {
+  const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
+  return others.length === 0 ? undefined : `The same runs, and no others, also showed this: ${others.join(' ')}`
+}
+
+export type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }
+
+/** Returns what the exploration could have reached, but no run with a conclusion did. */
+export function neverReached({ events, faults, workloads, tested }: ExplorationResult): NeverReached {
+  const missing = (all: readonly string[], seen: RunCounts) => all.filter((each) => !Object.hasOwn(seen, each))
+  return {
+    events: missing(events, tested.events),
+    faults: missing(faults, tested.faults),
+    workloads: missing(workloads, tested.workloads),
+  }
+}
+
+export function neverReachedSentences(exploration: ExplorationResult): readonly string[] {
+  const { events, faults, workloads } = neverReached(exploration)
+  return [
+    ...events.map((clause) => `No run showed that ${clause}.`),
+    ...(workloads.length === 0 ? [] : [`No run had the workload ${listed(workloads, 'or')}.`]),
+    ...(faults.length === 0 ? [] : [`No run had the fault ${listed(faults, 'or')} in force.`]),
+  ]
+}
+
+export function untestedSentences({ untested }: ExplorationResult): readonly string[] {
+  return untested.map(({ what, why }) => `${listed(what)}: ${why}`)
+}
+
+/** Returns a text such as '3 of 44 draws (2 fault-missing, 1 error)', or undefined if every draw reached a conclusion. */
+export function inconclusiveText(exploration: ExplorationResult): string | undefined {
+  const { inconclusive, concluded } = exploration
+  const reasons = inconclusive.map(({ code, seeds }) => `${count(seeds.length)} ${code}`)
+  const draws = drawsIn(exploration)
+  return reasons.length === 0
+    ? undefined
+    : `${count(draws - concluded)} of ${counted(draws, 'draw')} (${reasons.join(', ')})`
+}
+
+export function minutesText(seconds: number): string {
+  return seconds < 100 ? `${Math.round(seconds)} s` : `${count(Math.round(seconds / 60))} min`
+}
+
+/** Returns the folder from which the finding repeats best: that of its smallest plan, or else that of its example. */
+export function folderOf({ example: { folder }, followUp }: ExplorationFinding): string | undefined {
+  return folder !== undefined && followUp?.smallest ? `${folder}/${followUp.smallest.folder}` : folder
+}

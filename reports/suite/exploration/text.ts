@@ -1,0 +1,62 @@
+/** Renders the analysis of an exploration for a terminal. */
+import { quoted } from '../../../harness/core/replay-command.ts'
+import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
+import type { Status } from '../../../harness/core/results/suite-result.ts'
+import { wrapped } from '../../format.ts'
+import { visibleLine } from '../../visible.ts'
+import { STATUS_SYMBOL } from '../rows.ts'
+import {
+  bugsText,
+  explorationHeadline,
+  folderOf,
+  followUpText,
+  frequencyText,
+  groupsOf,
+  inconclusiveText,
+  neverReachedSentences,
+  untestedSentences,
+} from './sentences.ts'
+
+const WIDTH = 78
+const LABEL_WIDTH = 15
+const NUMBER_WIDTH = 4
+
+/** `out` is the path of the result's folder with a closing slash, and `page` is the name of the analysis in it. */
+export function analysisText(exploration: ExplorationResult, status: Status, out: string, page: string): string {
+  const { counting, unspecified, ofObservation } = groupsOf(exploration)
+  const inShort = (finding: ExplorationFinding): string =>
+    `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}. ${finding.unspecified ?? ''}`
+  const lines = [
+    ...counting.flatMap((finding, i) => findingLines(finding, i + 1, exploration, out)),
+    ...labelled('unspecified', unspecified.map(inShort)),
+    ...labelled('harmless', ofObservation.map(inShort)),
+    ...labelled('no conclusion', [inconclusiveText(exploration) ?? []].flat()),
+    ...labelled('never reached', neverReachedSentences(exploration)),
+    ...labelled('untested', untestedSentences(exploration)),
+    `${'analysis'.padEnd(LABEL_WIDTH)}${out}${page}`,
+  ]
+  return [`${STATUS_SYMBOL[status]} ${explorationHeadline(exploration)}`, ...lines].map(visibleLine).join('\n  ')
+}
+
+function findingLines(
+  finding: ExplorationFinding,
+  number: number,
+  exploration: ExplorationResult,
+  out: string,
+): readonly string[] {
+  const { headline, name, followUp, known, unspecified } = finding
+  const folder = folderOf(finding)
+  const sentences = [
+    headline,
+    `${name}: ${frequencyText(finding, exploration)}; ${followUpText(followUp)}`,
+    ...[unspecified, bugsText(finding), known && `It is listed as known: ${known}`].flatMap((text) => text ?? []),
+  ]
+  const command = folder === undefined ? finding.example.command : `ordeal run ${quoted(out + folder)}`
+  const lines = [...sentences.flatMap((text) => wrapped(text, WIDTH - NUMBER_WIDTH)), command]
+  return lines.map((line, i) => (i === 0 ? String(number) : '').padEnd(NUMBER_WIDTH) + line)
+}
+
+function labelled(label: string, sentences: readonly string[]): readonly string[] {
+  const lines = sentences.flatMap((text) => wrapped(text.trim(), WIDTH - LABEL_WIDTH))
+  return lines.map((line, i) => (i === 0 ? label : '').padEnd(LABEL_WIDTH) + line)
+}
