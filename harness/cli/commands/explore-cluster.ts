@@ -13,7 +13,8 @@ import { interruptible } from '../terminal/interruptible.ts'
 import { printMessage } from '../terminal/output.ts'
 import { suite } from './suite.ts'
 
-export type ClusterOptions = TypedOptions & Omit<KubernetesOptions, 'retries' | 'time'> & { readonly on?: string }
+export type ClusterOptions = TypedOptions &
+  Omit<KubernetesOptions, 'retries' | 'time' | 'env'> & { readonly on?: string }
 
 const BUDGET = '1h'
 const JOBS_MAX = 8
@@ -32,7 +33,7 @@ export async function exploreCluster(typed: ClusterOptions): Promise<number> {
       },
     )
   // The cell has these options, and the suite would read them in its own way.
-  const { seeds, time: _, ...rest } = typed
+  const { seeds, time: _, env: __, ...rest } = typed
   const { budget = seeds === undefined ? BUDGET : undefined } = typed
   const definition = { ...cellOf(typed), ...(seeds !== undefined && { seeds: rangeOf(seeds, typed.firstSeed) }) }
   const options = { ...rest, definition, retries: '2', ...(budget !== undefined && { budget }) }

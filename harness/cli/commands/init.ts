@@ -1,4 +1,4 @@
-/** `ordeal init` writes a small suite, a plan and a CI file that runs them for pull requests. It overwrites nothing. */
+/** `ordeal init` writes a small suite, a plan, and CI files that run them for pull requests and explore at night. It overwrites nothing. */
 
 import { existsSync, readFileSync } from 'node:fs'
 import { systemNamed } from '../../../systems/index.ts'
@@ -32,6 +32,7 @@ type Facts = {
 }
 
 const SUITE = 'suite.yaml'
+const EXPLORATION = 'explore.yaml'
 const SIMULATED = '# This system is a simulation inside ordeal, so the suite does not test your project yet.'
 const RUN_S = 20
 /** The seconds that the generated suite's runs need before and after a fault that outlasts the system's lease, in total. */
@@ -61,11 +62,13 @@ export function init({ system: chosen, ci, test }: InitOptions): number {
   const files = {
     [SUITE]: templateAt('harness/templates/init.suite.yaml.txt', fill),
     'plan.yaml': templateAt('harness/templates/init.plan.yaml.txt', fill),
+    ...(needsEngine && { [EXPLORATION]: templateAt('harness/templates/init.explore.yaml.txt', fill) }),
     ...ciFiles(provider ?? 'github', repository, manager, needsEngine),
   }
   for (const [file, text] of Object.entries(files))
     print(writeIfNew(file, text) ? `wrote ${file}\n` : `kept  ${file}, which was there already\n`)
   if (isNew && notes.length > 0) print(`\n${pasteable(withPagePaths(notes.join('\n')))}\n`)
+  if (needsEngine) print(`\nThe nightly job runs ${EXPLORATION}, which looks for bugs for an hour.\n`)
   if (provider === undefined) print('\nThe CI file is for GitHub. For GitLab, add --ci gitlab.\n')
   if (provider === 'gitlab') adviseInclude(`${repository.top}${GITLAB_PIPELINE}`)
   const problem = installProblem(repository, manager)

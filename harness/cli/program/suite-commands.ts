@@ -45,6 +45,7 @@ export function addSuite(program: Command, ended: Ended): void {
       .addOption(flag('open'))
       .option('--json', 'print the result as JSON')
   addKubernetesOptions(suite)
+  suite.option('--env <name>', 'also pass on this variable; repeatable', collect)
   addMachineOptions(suite)
 }
 
@@ -64,7 +65,6 @@ export function addKubernetesOptions(suite: Command): void {
     .option('--privileged', 'allow a privileged Docker engine in each pod, which real clusters need')
     .option('--send-images', "send the servers' images from this machine's engine, so that no pod pulls them")
     .option('--with <path>', 'also send this file or folder; repeatable', collect)
-    .option('--env <name>', 'also pass on this variable; repeatable', collect)
     .option('--pod-image <image>', 'any image with Node, sh, tar and gzip (default: node:24-trixie)')
     .option('--pod-patch <file>', 'a patch for each Job, such as other limits or a node selector')
     .hook('preAction', () => {

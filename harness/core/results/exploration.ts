@@ -13,7 +13,7 @@ export const scopeSchema = v.object({
   workloads: texts,
   faults: texts,
   events: texts,
-  /** The faults that no seed can draw, with the reason and the remedy. */
+  /** The faults and settings that no seed can draw, with the reason and the remedy. */
   untested: v.array(v.object({ what: texts, why: v.string() })),
   failsOnUnspecified: v.exactOptional(v.literal(true)),
 })

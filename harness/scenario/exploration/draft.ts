@@ -38,12 +38,12 @@ export class Draft {
 
   /** Returns the draft with these options, or undefined if they cannot work. Those that the user has given stay as they are. */
   with(changes: ScenarioOptions): Draft | undefined {
-    try {
-      return new Draft(this.#preparer, this.#fixed, { ...this.drawn, ...changes })
-    } catch (error) {
-      if (error instanceof UsageError) return undefined
-      throw error
-    }
+    const next = this.orError(changes)
+    return next instanceof Draft ? next : undefined
+  }
+
+  orError(changes: ScenarioOptions): Draft | UsageError {
+    return draftOrError(this.#preparer, this.#fixed, { ...this.drawn, ...changes })
   }
 
   /** Returns the draft with an assignment such as 'snapshots=often', or undefined if it is not free, cannot work or is not safe. */
@@ -54,6 +54,16 @@ export class Draft {
     const next = this.with({ set: [...set.filter((each) => !each.startsWith(`${name}=`)), assignment] })
     const givenUp = ({ promises }: Draft): number => promises.rows.filter(givesUpGuarantee).length
     return next && givenUp(next) <= givenUp(this) ? next : undefined
+  }
+}
+
+/** Returns the error if the options do not go together. */
+export function draftOrError(preparer: RunPreparer, fixed: Fixed, drawn: ScenarioOptions): Draft | UsageError {
+  try {
+    return new Draft(preparer, fixed, drawn)
+  } catch (error) {
+    if (error instanceof UsageError) return error
+    throw error
   }
 }
 

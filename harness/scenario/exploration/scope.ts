@@ -1,5 +1,6 @@
 /** Describes what an exploration can draw and what it cannot, for its analysis. */
 import { BUILT_IN_FAMILIES } from '../../../nemesis/index.ts'
+import { partOf } from '../../core/configuration.ts'
 import type { ExplorationScope } from '../../core/results/exploration.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { whyNotDrawn } from './draw-families.ts'
@@ -30,8 +31,37 @@ export function scopeOf(space: SearchSpace): ExplorationScope {
     workloads: [...new Set(starts.map(({ run }) => run.scenario.workload))],
     faults: typesOf(byReason.get(undefined)),
     events: [...Object.keys(variations.events ?? {}), ...Object.values(COMMON_EVENTS)],
-    untested: [...byReason].flatMap(([why, families]) => (why === undefined ? [] : { what: typesOf(families), why })),
+    untested: [
+      ...[...byReason].flatMap(([why, families]) => (why === undefined ? [] : { what: typesOf(families), why })),
+      ...unusableSettings(space),
+    ],
   }
+}
+
+/** A declared setting may not exist in this version, may be misspelled, or may belong to servers that ordeal does not configure. */
+function unusableSettings({
+  starts,
+  variations: { settings, thresholds },
+  fixed,
+}: SearchSpace): ExplorationScope['untested'] {
+  const given = new Set((fixed.options.set ?? []).map((assignment) => assignment.replace(/=.*/s, '')))
+  const unusable = Object.entries({ ...thresholds, ...settings })
+    .filter(([name]) => !given.has(name))
+    .flatMap(([name, values]) => [...new Set(values)].map((value) => ({ name, assignment: `${name}=${value}` })))
+    .filter(({ assignment }) => !starts.some((start) => start.withSetting(assignment)))
+    .map(({ name, assignment }) => {
+      const refusal = starts[0].orError({ set: [...(starts[0].drawn.set ?? []), assignment] })
+      if (fixed.settings.has(name) || (fixed.options.compose !== undefined && partOf(name) === 'server'))
+        return { assignment, why: 'Your own configuration decides them.' }
+      return {
+        assignment,
+        why: refusal instanceof Error ? `They cannot be set: ${refusal.message}.` : 'They give up a guarantee.',
+      }
+    })
+  return [...Map.groupBy(unusable, ({ why }) => why)].map(([why, same]) => ({
+    what: same.map(({ assignment }) => assignment),
+    why,
+  }))
 }
 
 export function subjectOf({ system, version, image, attached }: Scenario): string {

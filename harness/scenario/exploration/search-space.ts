@@ -10,7 +10,7 @@ import { WORKLOADS, workloadOn } from '../../workloads/index.ts'
 import { spelled } from '../configure.ts'
 import { loadRunPreparer, type RunPreparer } from '../prepare-run.ts'
 import type { ScenarioOptions } from '../scenario-options.ts'
-import { Draft, type Fixed } from './draft.ts'
+import { Draft, draftOrError, type Fixed } from './draft.ts'
 
 export type SearchSpace = {
   /** The preparer of the user's options alone. */
@@ -43,13 +43,8 @@ export async function loadSearchSpace(typed: ScenarioOptions): Promise<SearchSpa
   const outcomes = entries.map((entry) => startOf(preparers.get(entry.workload) as RunPreparer, fixed, entry))
   const [first, ...others] = outcomes.filter((each) => each instanceof Draft)
   if (first === undefined) throw outcomes[0]
-  // A wrong --upgrade-to must be refused, and not left out.
-  if (upgradeTo !== undefined && typed.nemesis === undefined)
-    new Draft(preparers.get(first.drawn.workload) ?? preparer, fixed, {
-      ...first.drawn,
-      upgradeTo,
-      nemesis: upgrade.type,
-    })
+  const upgraded = upgradeTo !== undefined && first.orError({ upgradeTo, nemesis: upgrade.type })
+  if (upgraded instanceof UsageError) throw upgraded
   const variations = withoutUsersChoices(preparer.variations, options)
   const starts = [first, ...others] as const
   return {
@@ -90,18 +85,14 @@ function supportedWorkloads(system: System): readonly string[] {
 /** Returns the error if this workload cannot run with the user's options. */
 function startOf(preparer: RunPreparer, fixed: Fixed, { workload, set }: WorkloadEntry): Draft | UsageError {
   const free = set.filter((assignment) => !fixed.settings.has(assignment.replace(/=.*/s, '')))
-  try {
-    const draft = new Draft(preparer, fixed, { ...(workload && { workload }), set: free })
-    const { system, scenario } = draft.run
-    const hasClientImage = system.runtime === 'containers' && system.clientImage?.(scenario.settings) !== undefined
-    if (scenario.attached === undefined || !hasClientImage) return draft
-    return new UsageError('CLIENT_NEEDS_CLUSTER', `this client of ${system.name} cannot reach a compose project`, {
-      hint: 'Choose another client, or let ordeal start the nodes.',
-    })
-  } catch (error) {
-    if (error instanceof UsageError) return error
-    throw error
-  }
+  const draft = draftOrError(preparer, fixed, { ...(workload && { workload }), set: free })
+  if (!(draft instanceof Draft)) return draft
+  const { system, scenario } = draft.run
+  const hasClientImage = system.runtime === 'containers' && system.clientImage?.(scenario.settings) !== undefined
+  if (scenario.attached === undefined || !hasClientImage) return draft
+  return new UsageError('CLIENT_NEEDS_CLUSTER', `this client of ${system.name} cannot reach a compose project`, {
+    hint: 'Choose another client, or let ordeal start the nodes.',
+  })
 }
 
 /** Returns the names of the settings that the user has decided. One of ordeal's settings and the vendor's keys behind it count as one. */
