@@ -21,6 +21,10 @@ export function mayRetry(error: unknown): error is EnvironmentError {
   return error instanceof EnvironmentError && error.code !== NOT_CHECKED
 }
 
+export function mayHideViolation(error: unknown): boolean {
+  return error instanceof EnvironmentError && error.code === NOT_CHECKED
+}
+
 /** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
 export async function executeKeepingViolation(
   prepared: PreparedRun,

@@ -6,7 +6,6 @@ import type { Schedule } from '../core/results/record.ts'
 import { type Risk, risksIn } from '../core/results/risks.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { SERVICE_STEPS } from '../core/service.ts'
-import type { Variations } from '../core/variations.ts'
 import { attachedSystem, commandWithoutSecrets, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
@@ -21,7 +20,7 @@ import { itemsOf } from './nemesis-items.ts'
 import { asksForAll, tryForAll } from './nemesis-option.ts'
 import type { ResolvedScenario } from './parts.ts'
 import { type Refusals, refusedByEngine } from './possible-families.ts'
-import { partsOfOptions, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
+import { partsOfOptions, type RunningCluster, type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 import { serviceWithoutSecrets } from './service-options.ts'
 
 export type PreparedRun = ResolvedScenario &
@@ -58,8 +57,8 @@ export type RunPreparer = {
   readonly system: System
   /** The user's plugins, families and plans, as they were loaded. */
   readonly code: readonly UserCode[]
-  /** What an exploration may vary, by the word of the system and of the compose file. */
-  readonly variations: Variations
+  /** The user's own cluster, if the options name one. */
+  readonly running: RunningCluster | undefined
   /** Works like `draft`, with these options in place of the given ones. They must name no other workload, no file and no plan but a drawn one. */
   draftWith(changes: ScenarioOptions): ResolvedScenario
   /**
@@ -126,14 +125,11 @@ export async function loadRunPreparer(
   return {
     system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
-    variations: { ...found.system.explore, ...running?.variations },
-    draftWith: (changes) =>
-      resolved(
-        { ...options, ...changes },
-        0,
-        undefined,
-        changes.nemesis ? undrawnPlans(changes.nemesis) : faults.plans,
-      ),
+    running,
+    draftWith({ nemesis = options.nemesis, ...changes }) {
+      const plans = nemesis === options.nemesis ? faults.plans : undrawnPlans(nemesis ?? '')
+      return resolved({ ...options, ...changes, ...(nemesis && { nemesis }) }, 0, undefined, plans)
+    },
     draft: () => prepare(0).scenario,
     prepareOffline: (seed) => prepare(seed),
     prepare: async (seed, observer = {}) => prepare(seed, isAll ? await tryForAll(found.system, observer) : undefined),

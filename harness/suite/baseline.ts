@@ -176,6 +176,20 @@ export function withComparison(result: SuiteResult, baseline: Baseline, plan: Pl
   return { ...result, cells, changes: changesSince(baseline, result, plan) }
 }
 
+/** A run fails as a whole, so a finding that the baseline excuses may share it with a new one. */
+export function withOldFindingsPassed(result: SuiteResult): SuiteResult {
+  const isOld = (cell: string, name: string): boolean =>
+    result.changes?.some((each) => each.change === 'still fails' && each.cell === cell && each.kind === name) === true
+  const cells = result.cells.map((cell) => {
+    const { exploration } = cell
+    const findings = exploration?.findings.map((each) =>
+      isOld(cell.name, each.name) ? { ...each, isFailing: false } : each,
+    )
+    return exploration && findings ? { ...cell, exploration: { ...exploration, findings } } : cell
+  })
+  return { ...result, cells }
+}
+
 export function changesSince(baseline: Baseline, result: SuiteResult, plan: Planned = result): readonly CellChange[] {
   const pastOf = pastsIn(baseline, plan)
   const changes = result.cells.flatMap((cell) => changesOfCell(cell, pastOf(cell)))

@@ -6,6 +6,7 @@ import { quoted } from '../core/replay-command.ts'
 import { drawsIn, type ExplorationScope } from '../core/results/exploration.ts'
 import {
   type CellResult,
+  type NotRun,
   OUTCOMES,
   outcomeOfRun,
   type Shard,
@@ -17,6 +18,7 @@ import {
 } from '../core/results/suite-result.ts'
 import { combineDraws } from './exploration/combine-draws.ts'
 import type { CutOff, JournalEntry, SuiteJournal, SuiteOutline } from './journal.ts'
+import { EXPLORATION_ERRORS_MAX } from './scheduler.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
@@ -25,8 +27,8 @@ const OUT_OF_TIME = 'the budget was too short'
  * run of its cell, plus `seconds`.
  */
 const HANG = { times: 3, seconds: 10 }
-/** A shard gives up on a cell after this many errors in a row, or more. */
-const FINAL_ERRORS = 2
+/** The draws of an exploration differ in length, but none needs half an hour. */
+const DRAW_HANGS_S = 1_800
 
 /**
  * One attempt to run a cell with a seed, and the shard journal that recorded it. `isReplaced` is true if that shard was
@@ -250,7 +252,7 @@ function combineCell(
   return { result, disagreements, notes }
 }
 
-/** Draws without a conclusion are only counted. An exploration is unknown if they are the majority, and incomplete if errors ended it. */
+/** Draws without a conclusion are only counted, unless they are the majority, or one may have lost a finding or the rest of the night. */
 function combineExploration(
   { name, line, seeds, rank: _, explores, ...declared }: SuiteOutline['cells'][number],
   required: readonly RequiredRun[],
@@ -263,32 +265,38 @@ function combineExploration(
   const unbegun = required.find(({ seed }) =>
     seed === undefined ? draws === 0 : !made.some((each) => each.seed === seed),
   )
-  const why = finalErrorIn(made) ?? (unbegun && (absences.get(unbegun.shard) ?? OUT_OF_TIME))
-  const notRun = why === undefined ? [] : [{ why, seeds: [] }]
+  const notRun = [
+    ...mishapsIn(made),
+    ...(unbegun ? [{ why: absences.get(unbegun.shard) ?? OUT_OF_TIME, seeds: [] }] : []),
+  ]
   const isOpen = 2 * exploration.concluded < draws
   const status = worstStatus([
     ...runs.map((run) => run.status),
     ...notRun.map(() => 'incomplete' as const),
     ...(isOpen ? (['unknown'] as const) : []),
   ])
+  const majority = `${name}: only ${exploration.concluded} of ${counted(draws, 'draw')} reached a conclusion`
   return {
     result: { name, line, drawsSeeds: seeds === undefined, ...declared, status, runs, notRun, exploration },
-    disagreements: isOpen
-      ? [`${name}: only ${exploration.concluded} of ${counted(draws, 'draw')} reached a conclusion`]
-      : [],
-    notes: [],
+    disagreements: isOpen ? [majority] : [],
+    notes: made.flatMap((each) =>
+      'cutOff' in each && each.recorded ? `${name}, seed ${each.seed}: ${notJudged(each)}` : [],
+    ),
   }
 }
 
-/** Returns the last error of a shard whose last draws all ended in errors. */
-function finalErrorIn(made: readonly Made[]): string | undefined {
-  for (const entries of Map.groupBy(made, ({ journal }) => journal).values()) {
-    const errors = entries
-      .slice(-FINAL_ERRORS)
-      .flatMap((entry) => ('error' in entry && !entry.isReplaced ? entry.error : []))
-    if (errors.length === FINAL_ERRORS) return errors.at(-1)
-  }
-  return undefined
+/** Returns the draws that may have lost a violation, that hung, or after which a shard gave up. */
+function mishapsIn(made: readonly Made[]): readonly NotRun[] {
+  const lasts = [...Map.groupBy(made, ({ journal }) => journal).values()].flatMap((entries) => {
+    const errors = entries.slice(-EXPLORATION_ERRORS_MAX).filter((entry) => 'error' in entry && !entry.isReplaced)
+    return errors.length === EXPLORATION_ERRORS_MAX ? errors.slice(-1) : []
+  })
+  return made.flatMap((entry) => {
+    const seeds = [entry.seed]
+    if ('error' in entry) return entry.mayHideViolation || lasts.includes(entry) ? { why: entry.error, seeds } : []
+    const hung = 'cutOff' in entry && (entry.seconds ?? 0) > DRAW_HANGS_S
+    return hung ? { why: `the run hung: the budget stopped it after ${entry.seconds} s`, seeds } : []
+  })
 }
 
 function disagreement(a: Made & TimedRun, b: Made & TimedRun): string {

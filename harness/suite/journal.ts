@@ -61,7 +61,7 @@ export type JournalEntry = { readonly cell: number; readonly seed: number } & (
   | TimedRun
   // `mayRetry` marks an environment error. If a later attempt at the same seed reaches a verdict, that verdict counts
   // instead.
-  | { readonly error: string; readonly mayRetry?: boolean; readonly seconds?: number }
+  | { readonly error: string; readonly mayRetry?: boolean; readonly mayHideViolation?: true; readonly seconds?: number }
   | CutOff
 )
 
@@ -169,6 +169,7 @@ const lineSchema = v.union([
     seed: whole,
     error: v.string(),
     mayRetry: v.exactOptional(v.boolean()),
+    mayHideViolation: v.exactOptional(v.literal(true)),
     seconds: v.exactOptional(v.number()),
   }),
   v.object({

@@ -157,7 +157,7 @@ function formerNamesOf(anomalies: readonly Named[]): Pick<JudgedRun, 'formerName
   return pairs.length === 0 ? {} : { formerNames: Object.fromEntries(pairs) }
 }
 
-function assertionsOf(records: readonly CheckedRecord[]): Pick<JudgedRun, 'assertions'> {
+export function assertionsOf(records: readonly CheckedRecord[]): Pick<JudgedRun, 'assertions'> {
   const failed = records.flatMap(({ results }) => assertionsIn(results))
   const words = failed.map((assertion) => clipped(assertionWords(assertion), LONGEST_SENTENCE))
   return words.length === 0 ? {} : { assertions: [...new Set(words)] }

@@ -146,6 +146,10 @@ type OfCell = {
   readonly known?: { readonly [name: string]: string }
   /** each seed is a random case in the simulator, as with `ordeal explore` */
   readonly campaign?: boolean
+  /** each seed draws a whole test of a real cluster, as with `ordeal explore` */
+  readonly explore?: boolean
+  /** damage under conditions that the promises leave open also fails an exploration */
+  readonly failOnUnspecified?: boolean
   /** each seed of a campaign gives the same case in every version */
   readonly standard?: boolean
 }

@@ -11,7 +11,7 @@ import { quoted } from '../core/replay-command.ts'
 import { type JudgedRun, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
-import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
+import { hasHistory, mayHideViolation, mayRetry } from '../execute/recorded-before-error.ts'
 import { isSystem } from './cell-options.ts'
 import { GuaranteePages } from './guarantee-pages.ts'
 import { appendToJournal, type JournalEntry } from './journal.ts'
@@ -112,7 +112,11 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   const budget = new Budget(budgetMs)
   const imagesOf = imageGetter(cells, budget)
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0, known: 0, outageNs: -1 }))
-  for (const entry of earlier) if ('status' in entry) countRun(counts[entry.cell] as OutcomeCounts, entry)
+  // The folders of earlier runs were lost with their machine, so an exploration needs new ones for its follow-ups.
+  for (const { folder: _, ...run } of earlier.filter((entry) => 'status' in entry)) {
+    countRun(counts[run.cell] as OutcomeCounts, run)
+    cells[run.cell]?.exploration?.guide.note(run)
+  }
   scheduler.skip(earlier.filter((entry) => 'status' in entry || ('error' in entry && !entry.mayRetry)))
   const firstShards = requiredRuns(cells, shard.total).map(([first]) => first?.shard)
   const withPages = { ...execution, pages: new GuaranteePages(directory) }
@@ -263,6 +267,7 @@ async function runTurn(
         seed,
         error: errorForReport(error),
         mayRetry: mayRetry(error),
+        ...(mayHideViolation(error) && { mayHideViolation: true }),
         ...(exploration && { seconds: seconds() }),
       },
       ending: mayRetry(error) ? 'environment error' : 'other error',

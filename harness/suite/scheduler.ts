@@ -59,6 +59,8 @@ type Progress = ScheduledCell & {
 
 /** After this many seeds in a row that an exploration would rather skip, it takes the next. */
 const AVOIDED_MAX = 20
+/** An exploration that has worked before outlasts some minutes of errors, such as a restart of the engine. */
+export const EXPLORATION_ERRORS_MAX = 8
 const FIRST_PAUSE_MS = 1_000
 const LONGEST_PAUSE_MS = 60_000
 
@@ -70,14 +72,12 @@ export class Scheduler {
   #turns = 0
 
   constructor(cells: readonly ScheduledCell[], options: ScheduleOptions) {
-    const { shard, firstSeed, budgetMs } = options
+    const { shard, firstSeed } = options
     const required = requiredRuns(cells, shard.total)
     this.#options = options
     this.#cells = cells.map((given, cell) => {
-      // An exploration with a budget chooses even its first seed.
-      const choosesSeeds = given.exploration !== undefined && given.seeds === undefined && budgetMs !== undefined
       const waiting = (required[cell] ?? [])
-        .filter((run) => run.shard === shard.index && !choosesSeeds)
+        .filter((run) => run.shard === shard.index && !this.#replacesSeeds(given))
         .map(({ seed = drawnSeed(shard, firstSeed, 0) }) => ({ seed, errors: 0 }))
         .reverse()
       return {
@@ -163,12 +163,16 @@ export class Scheduler {
       progress.errorsInRow += 1
       progress.lastErrorMs = nowMs
     }
-    // To an exploration that draws its seeds, the next one is worth as much as this one.
-    const isReplaceable =
-      progress.exploration !== undefined && this.#options.budgetMs !== undefined && progress.seeds === undefined
-    if (ending === 'other error' || errors >= this.#options.retries || isReplaceable) return
-    progress.waiting.push({ seed, errors: errors + 1 })
-    progress.notBeforeMs = nowMs + Math.min(FIRST_PAUSE_MS * 5 ** errors, LONGEST_PAUSE_MS)
+    if (this.#replacesSeeds(progress)) progress.notBeforeMs = nowMs + pauseAfter(progress.errorsInRow - 1)
+    else if (ending === 'environment error' && errors < this.#options.retries) {
+      progress.waiting.push({ seed, errors: errors + 1 })
+      progress.notBeforeMs = nowMs + pauseAfter(errors)
+    }
+  }
+
+  /** To an exploration that draws its seeds until the time is up, the next seed is worth as much as one that failed. */
+  #replacesSeeds({ exploration, seeds }: ScheduledCell): boolean {
+    return exploration !== undefined && seeds === undefined && this.#options.budgetMs !== undefined
   }
 
   #choose(progress: Progress, leftMs: number): Pick<SuiteTurn, 'seed' | 'followUp'> {
@@ -187,15 +191,19 @@ export class Scheduler {
     }
   }
 
-  #hasWork({ waiting, seeds, errorsInRow }: Progress): boolean {
+  #hasWork({ waiting, seeds, errorsInRow, exploration, verdicts }: Progress): boolean {
     const { retries, budgetMs, shard } = this.#options
     // Give up on the cell if every attempt at one seed failed and the next seed failed too, since the seed is not the
     // cause.
-    if (errorsInRow >= retries + 2) return false
+    if (errorsInRow >= (exploration && verdicts > 0 ? EXPLORATION_ERRORS_MAX : retries + 2)) return false
     return waiting.length > 0 || (seeds === undefined && budgetMs !== undefined && this.#turns < RUNS_MAX / shard.total)
   }
 }
 
 function expectedMs({ verdicts, verdictsMs, leastMs }: Progress): number {
   return verdicts === 0 ? leastMs : verdictsMs / verdicts
+}
+
+function pauseAfter(earlierErrors: number): number {
+  return Math.min(FIRST_PAUSE_MS * 5 ** earlierErrors, LONGEST_PAUSE_MS)
 }

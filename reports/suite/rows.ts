@@ -2,7 +2,7 @@
 
 import { inPlainWords, withPlainNotation } from '../../harness/core/plain-words.ts'
 import { quoted } from '../../harness/core/replay-command.ts'
-import type { ExplorationResult } from '../../harness/core/results/exploration.ts'
+import { type ExplorationResult, folderOf, type Occurrence } from '../../harness/core/results/exploration.ts'
 import {
   type CellChange,
   type CellResult,
@@ -63,40 +63,67 @@ export type NotRunRow = {
 
 /** Returns the failures of a suite. New failures come first, and the rest are ordered by severity. */
 export function failureRows({ cells, changes = [] }: SuiteResult): readonly FailureRow[] {
-  const rows = cells.flatMap((cell) =>
-    [...Map.groupBy(cell.runs, ({ status, failure }) => `${status} ${failure?.kind}`).values()].flatMap((runs) => {
-      const shown = runs.find(({ folder }) => folder !== undefined) ?? runs[0]
-      if (shown?.failure === undefined) return []
-      const kinds = new Set<string | undefined>(runs.flatMap(({ found, failure }) => found ?? failure?.kind))
-      const newKinds = changes
-        .filter((each) => each.change === 'new failure' && each.cell === cell.name && kinds.has(each.kind))
-        .flatMap(({ kind }) => kind ?? [])
-      const { failure } = shown
-      const added = totalsOfRuns(runs)
-      const totals = added && `${runs.length > 1 ? `In ${count(runs.length)} runs together: ` : ''}${added}`
-      const seed = runs.length > 1 ? `Seed ${shown.seed}: ` : ''
-      const cause = seed + inPlainWords(failure.cause)
-      const own = failure.rows?.map(({ label, text }) => ({ label, text: withPlainNotation(inPlainWords(text)) }))
-      return {
-        ...failure,
-        cause,
-        ...(failure.headline && { headline: seed + failure.headline }),
-        rows: [{ label: 'totals', text: totals }, ...(own ?? [{ label: 'cause', text: cause }])].filter(
-          ({ text }) => text,
-        ),
-        repeat: failure.suiteCommand ?? failure.repeat,
-        cell,
-        status: shown.status,
-        seeds: runs.map(({ seed }) => seed),
-        folder: shown.folder,
-        isNew: newKinds.length > 0,
-        newKinds,
-      }
-    }),
-  )
+  const rows = cells.flatMap((cell) => (cell.exploration ? rowsOfFindings(cell, changes) : rowsOfRuns(cell, changes)))
   return rows.sort(
     (a, b) => Number(b.isNew) - Number(a.isNew) || STATUSES.indexOf(a.status) - STATUSES.indexOf(b.status),
   )
+}
+
+/** One run of an exploration may have several findings, and each gets its row. */
+function rowsOfFindings(cell: CellResult, changes: readonly CellChange[]): readonly FailureRow[] {
+  const failing = cell.exploration?.findings.filter(({ isFailing }) => isFailing) ?? []
+  return failing.map((finding) => {
+    const { name, seeds, rows, example } = finding
+    const isNew = changes.some((each) => each.change === 'new failure' && each.cell === cell.name && each.kind === name)
+    const failure = failureOfFinding(finding, example.command)
+    return {
+      ...failure,
+      rows,
+      cell,
+      status: 'failed',
+      seeds,
+      folder: folderOf(finding),
+      isNew,
+      newKinds: isNew ? [name] : [],
+    }
+  })
+}
+
+export function failureOfFinding({ name, headline, rows, evidence }: Occurrence, repeat: string): Failure {
+  const cause = [`${headline}.`, ...rows.map(({ text }) => text)].join(' ')
+  return { kind: name, headline, cause, rows, witness: evidence, repeat }
+}
+
+function rowsOfRuns(cell: CellResult, changes: readonly CellChange[]): readonly FailureRow[] {
+  return [...Map.groupBy(cell.runs, ({ status, failure }) => `${status} ${failure?.kind}`).values()].flatMap((runs) => {
+    const shown = runs.find(({ folder }) => folder !== undefined) ?? runs[0]
+    if (shown?.failure === undefined) return []
+    const kinds = new Set<string | undefined>(runs.flatMap(({ found, failure }) => found ?? failure?.kind))
+    const newKinds = changes
+      .filter((each) => each.change === 'new failure' && each.cell === cell.name && kinds.has(each.kind))
+      .flatMap(({ kind }) => kind ?? [])
+    const { failure } = shown
+    const added = totalsOfRuns(runs)
+    const totals = added && `${runs.length > 1 ? `In ${count(runs.length)} runs together: ` : ''}${added}`
+    const seed = runs.length > 1 ? `Seed ${shown.seed}: ` : ''
+    const cause = seed + inPlainWords(failure.cause)
+    const own = failure.rows?.map(({ label, text }) => ({ label, text: withPlainNotation(inPlainWords(text)) }))
+    return {
+      ...failure,
+      cause,
+      ...(failure.headline && { headline: seed + failure.headline }),
+      rows: [{ label: 'totals', text: totals }, ...(own ?? [{ label: 'cause', text: cause }])].filter(
+        ({ text }) => text,
+      ),
+      repeat: failure.suiteCommand ?? failure.repeat,
+      cell,
+      status: shown.status,
+      seeds: runs.map(({ seed }) => seed),
+      folder: shown.folder,
+      isNew: newKinds.length > 0,
+      newKinds,
+    }
+  })
 }
 
 export function notRunRows({ cells }: SuiteResult): readonly NotRunRow[] {

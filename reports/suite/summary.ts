@@ -3,8 +3,10 @@ import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { capitalized, counted } from '../format.ts'
 import { markdownTableLines } from '../text/table.ts'
 import { clipped } from '../visible.ts'
+import { explorationHeadline, neverReachedSentences } from './exploration/sentences.ts'
 import { plain, verbatim } from './markdown.ts'
 import {
+  analysesOf,
   countText,
   type FailureRow,
   failureRows,
@@ -45,6 +47,9 @@ export function suiteSummary(result: SuiteResult): string {
   const blocks = [
     `## ${STATUS_SYMBOL[status]} ${plain(suiteTitle(result))}: ${status}`,
     countText(cells),
+    ...analysesOf(result).map(({ exploration }) =>
+      plain([`${explorationHeadline(exploration)}.`, ...neverReachedSentences(exploration)].join(' ')),
+    ),
     table(['Result', 'Runs', 'Cause'], [...failed, ...notRun]),
     ...sentenceLists(result, MOST).map(
       ({ title, lines }) => `### ${title}\n\n${lines.map((line) => item(title, line)).join('\n')}`,

@@ -7,6 +7,7 @@ import { UsageError } from '../../core/errors.ts'
 import { dashed, rowsIn, type TypedOptions } from '../../core/option-rows.ts'
 import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
 import { RUNS_MAX } from '../../suite/seeds.ts'
+import { shardOf } from '../../suite/shard.ts'
 import { planSuite, type ReadyCell } from '../../suite/suite-plan.ts'
 import type { KubernetesOptions } from '../kubernetes/on-kubernetes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
@@ -35,7 +36,7 @@ export async function exploreCluster(typed: ClusterOptions): Promise<number> {
   // The cell has these options, and the suite would read them in its own way.
   const { seeds, time: _, env: __, ...rest } = typed
   const { budget = seeds === undefined ? BUDGET : undefined } = typed
-  const definition = { ...cellOf(typed), ...(seeds !== undefined && { seeds: rangeOf(seeds, typed.firstSeed) }) }
+  const definition = { ...cellOf(typed), ...(seeds !== undefined && { seeds: rangeOf(seeds, typed) }) }
   const options = { ...rest, definition, retries: '2', ...(budget !== undefined && { budget }) }
   const [cell] = (await planSuite(COMMAND, options)).cells as [ReadyCell]
   const out = typed.out === 'runs' ? join('runs', `explore-${cell.system.name}`) : typed.out
@@ -62,7 +63,9 @@ function cellOf(typed: TypedOptions): object {
 }
 
 /** Here `--seeds` is a count, as it is in the simulator. */
-function rangeOf(seeds: string, firstSeed: string | undefined): string {
+function rangeOf(seeds: string, typed: ClusterOptions): string {
+  // All shards must list the same seeds.
+  const { firstSeed = shardOf(typed.shard, process.env).total > 1 ? '0' : undefined } = typed
   const length = integer('seeds', seeds, 1, RUNS_MAX)
   const first =
     firstSeed === undefined ? randomInt(SEED_MAX - length) : integer('first-seed', firstSeed, 0, SEED_MAX - length + 1)

@@ -10,7 +10,7 @@ import type { Shard, SuiteResult } from '../../core/results/suite-result.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { commandOfPages, pasteable } from '../../execute/pasteable.ts'
 import { readParsed } from '../../run/store/reader.ts'
-import { withComparison, withOldFailuresPassed } from '../../suite/baseline.ts'
+import { withComparison, withOldFailuresPassed, withOldFindingsPassed } from '../../suite/baseline.ts'
 import { type Baseline, parseBaseline } from '../../suite/baseline-file.ts'
 import { combine } from '../../suite/combine.ts'
 import type { SuiteJournal } from '../../suite/journal.ts'
@@ -58,8 +58,9 @@ export function publish(
   const baseline = given && { ...given, isOwn }
   const gated = (journal: SuiteJournal) => (baseline && failOnNew ? withOldFailuresPassed(journal, baseline) : journal)
   const found = combine([gated(first), ...others.map(gated)], only)
+  const compared = baseline ? withComparison(found, baseline, first.plan) : found
   const result: SuiteResult = {
-    ...(baseline ? withComparison(found, baseline, first.plan) : found),
+    ...(failOnNew ? withOldFindingsPassed(compared) : compared),
     ...(failOnNew && replacesBaseline(options) && { replacedBaseline: true }),
   }
   writeResultFiles(out, result, only ? [out] : [first, ...others].map(({ id }) => join(out, id)), MESSAGES)

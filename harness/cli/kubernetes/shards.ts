@@ -129,7 +129,11 @@ export class Shards {
       onUnfinished: ({ isViolated, ...run }) => {
         // A second try could pass, and so hide the violation.
         if (isViolated)
-          onEntry({ ...run, error: 'the run had shown a violation when its pod ended, so it is not repeated' })
+          onEntry({
+            ...run,
+            error: 'the run had shown a violation when its pod ended, so it is not repeated',
+            mayHideViolation: true,
+          })
         else if (!this.#signal.aborted && this.#count(keyOf(run)) > 1)
           onEntry({
             ...run,

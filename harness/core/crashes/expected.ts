@@ -22,7 +22,7 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
       /broken ?pipe|no route to host|is unreachable|no such host|socket (hang up|(is )?closed)|(server|peer|was|is|got) ?disconnected/,
       /connection to .{1,100} failed|closed the connection|incompleteread|maxretriesperrequest/,
       /(socket|disconnect|connect(ion)?|network|unknownhost|closedchannel|endofstream|cancelledkey)(exception|error)/,
-      /(^|: )((tcp_|ssl_|socket_)?closed|nodedown|noconnection|noproc|nxdomain|disconnected|eof)($|:)/,
+      /(^|: )((tcp_|ssl_|socket_)?closed|nodedown|noconnect(ion)?|\w+_unavailable|noproc|nxdomain|disconnected|eof)($|:)/,
     ],
   ],
   [

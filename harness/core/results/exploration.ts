@@ -1,5 +1,6 @@
 /** What an exploration stores. Journals hold the draws, so each type here has a schema. */
 import * as v from 'valibot'
+import { standsFor } from './anomaly-groups.ts'
 
 const texts = v.pipe(v.array(v.string()), v.readonly())
 const whole = v.pipe(v.number(), v.integer(), v.minValue(0))
@@ -56,6 +57,8 @@ const followUpSchema = v.object({
 const occurrenceSchema = v.object({
   /** `known` and baselines accept the finding by this name. */
   name: v.string(),
+  /** They also accept it by the name of this group, such as `any-loss`. */
+  group: v.exactOptional(v.string()),
   kind: v.picklist(['anomaly', 'failure', 'crash']),
   headline: v.string(),
   /** Findings are listed in the order of this number, the worst first. */
@@ -63,6 +66,8 @@ const occurrenceSchema = v.object({
   rows: v.array(row),
   /** The operations and log lines that show it. */
   evidence: v.string(),
+  /** The number of faults that had begun by then. */
+  faultsBefore: whole,
   /** If present, the run broke no promise, and this sentence says why. */
   unspecified: v.exactOptional(v.string()),
   /** The crash is in code that ordeal calls only to observe the cluster, so it fails nothing. */
@@ -87,7 +92,7 @@ export const drawSchema = v.object({
   /** The size of the run's folder. */
   bytes: whole,
   findings: v.pipe(v.array(occurrenceSchema), v.readonly()),
-  /** The first reason why the run reached no conclusion. It is absent if the run was valid or had a finding. */
+  /** The first thing that the run left undecided. Unless it has a finding that fails it, it then has no conclusion. */
   doubt: v.exactOptional(v.object({ code: v.string(), sentence: v.string() })),
   /** If present, this entry replaces the seed's earlier one, to which it adds the follow-up of the finding with this name. */
   followedUp: v.exactOptional(v.string()),
@@ -104,8 +109,6 @@ export type DrawRecord = v.InferOutput<typeof drawSchema>
 export type ExplorationFinding = Occurrence & {
   /** The seeds that showed it. */
   readonly seeds: readonly number[]
-  /** The names and headlines of the lesser findings that came in exactly the same runs. */
-  readonly companions: readonly Pick<Occurrence, 'name' | 'headline'>[]
   /** How long its shard had searched when the finding first came. */
   readonly firstAfterSeconds: number
   /** True if it makes the exploration fail. */
@@ -149,6 +152,19 @@ export function counts(
   return !isOfObservation && (unspecified === undefined || failsOnUnspecified === true)
 }
 
+/** Returns the name under which the user has listed the finding as known, if any. */
+export function knownAs(
+  { name, group }: Occurrence,
+  known: { readonly [name: string]: string } = {},
+): string | undefined {
+  return Object.keys(known).find((listed) => standsFor(listed, name) || listed === group)
+}
+
 export function drawsIn({ concluded, inconclusive }: ExplorationResult): number {
   return inconclusive.reduce((sum, { seeds }) => sum + seeds.length, concluded)
+}
+
+/** Returns the folder from which the finding repeats best: that of its smallest plan, or else that of its example. */
+export function folderOf({ example: { folder }, followUp }: ExplorationFinding): string | undefined {
+  return folder !== undefined && followUp?.smallest ? `${folder}/${followUp.smallest.folder}` : folder
 }

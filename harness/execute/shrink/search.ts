@@ -125,7 +125,8 @@ class Search {
   /** Looks for a fault schedule to start from, and resolves with false if there is none. */
   async #begin(): Promise<boolean> {
     if (this.#accepted.length > 0) return true
-    const guessed = this.#original.lines ? [] : guesses({ ...this.#original, isByRole: this.#hasRoles })
+    // No fault can have caused a finding that came before the first one.
+    const guessed = this.#portable.faults.length === 0 ? [] : guesses({ ...this.#original, isByRole: this.#hasRoles })
     if (await this.#attempt([...guessed, this.#portable], this.#acceptsOneHit)) return true
     if (!this.#isRateKnown) await this.#measureOriginal(1)
     // A guess may have missed by chance, and the lower rate now gives it more tries.

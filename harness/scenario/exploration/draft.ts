@@ -36,6 +36,11 @@ export class Draft {
     return { rows: declaredBy(this.run, this.run.scenario).promises ?? [], all: this.run.system.promises }
   }
 
+  /** The guarantees that the settings give up. */
+  get risks(): ReadonlySet<string> {
+    return new Set(this.promises.rows.filter(givesUpGuarantee).map(({ guarantee }) => guarantee))
+  }
+
   /** Returns the draft with these options, or undefined if they cannot work. Those that the user has given stay as they are. */
   with(changes: ScenarioOptions): Draft | undefined {
     const next = this.orError(changes)
@@ -46,14 +51,13 @@ export class Draft {
     return draftOrError(this.#preparer, this.#fixed, { ...this.drawn, ...changes })
   }
 
-  /** Returns the draft with an assignment such as 'snapshots=often', or undefined if it is not free, cannot work or is not safe. */
+  /** Returns the draft with an assignment such as 'snapshots=often', or undefined if it is not free, cannot work or changes the risks. */
   withSetting(assignment: string): Draft | undefined {
     const [name = ''] = assignment.split('=')
     const set = this.drawn.set ?? []
     if (this.#fixed.settings.has(name)) return undefined
     const next = this.with({ set: [...set.filter((each) => !each.startsWith(`${name}=`)), assignment] })
-    const givenUp = ({ promises }: Draft): number => promises.rows.filter(givesUpGuarantee).length
-    return next && givenUp(next) <= givenUp(this) ? next : undefined
+    return next?.risks.symmetricDifference(this.risks).size === 0 ? next : undefined
   }
 }
 

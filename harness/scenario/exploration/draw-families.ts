@@ -51,19 +51,20 @@ function withFamily(
   draft: Draft,
   family: BuiltInFamily,
   chosen: readonly BuiltInFamily[],
-  { upgradeTo }: SearchSpace,
+  space: SearchSpace,
 ): Draft | undefined {
-  const safe = madeSafe(draft, family)
+  const { upgradeTo } = space
+  const safe = madeSafe(draft, family, space)
   const nemesis = [...chosen, family].map(({ type }) => type).join()
   if (!family.needs.includes('version')) return safe?.with({ nemesis })
   return upgradeTo === undefined ? undefined : safe?.with({ nemesis, upgradeTo })
 }
 
 /** If the system gives up a guarantee under this family, returns the draft with the setting that keeps it, or else undefined. */
-export function madeSafe(draft: Draft, { type }: BuiltInFamily): Draft | undefined {
+export function madeSafe(draft: Draft, { type }: BuiltInFamily, { hasFiles }: SearchSpace): Draft | undefined {
   const disclaimer = disclaimerOf(type, draft.promises.rows)
   if (disclaimer === undefined) return draft
-  const safe = disclaimer.instead === undefined ? undefined : draft.withSetting(disclaimer.instead)
+  const safe = disclaimer.instead === undefined || hasFiles ? undefined : draft.withSetting(disclaimer.instead)
   return safe && disclaimerOf(type, safe.promises.rows) === undefined ? safe : undefined
 }
 
@@ -79,7 +80,11 @@ export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSp
   const cluster = { nodes: testedCount(scenario), hasLeader: system.leader !== undefined }
   if (cluster.nodes < minNodes || !targets.some((target) => isPossibleTarget(target, cluster)))
     return 'They need more nodes.'
-  if (madeSafe(draft, family) === undefined) return `With these settings, ${system.name} promises nothing under them.`
+  if (madeSafe(draft, family, space) === undefined)
+    return `With these settings, ${system.name} promises nothing under them.`
+  const endsServer = needs.includes('disk') || (needs.includes('process') && !family.effects?.includes('pauses-node'))
+  if (endsServer && !space.keepsData)
+    return 'The servers are not known to keep their data through a restart. Give them a folder under `data`, or a volume.'
   if (needs.includes('disk') && !space.hasDiskFaults)
     return 'Disk faults need a helper with more rights. To allow them, add --power-loss.'
   if (needs.includes('version') && withFamily(draft, family, [], space) === undefined)

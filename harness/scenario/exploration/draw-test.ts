@@ -3,6 +3,7 @@
  * the user's options and the release of ordeal.
  */
 import { withCommonMoments } from '../../../nemesis/aimed/common-moments.ts'
+import { kill } from '../../../nemesis/families/kill.ts'
 import { power } from '../../../nemesis/families/power.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { AIMED, AIMED_POWER } from '../../core/plan/aimed.ts'
@@ -22,7 +23,6 @@ export type Drawn = {
   readonly options: ScenarioOptions
 }
 
-const USUAL_SIZES = [3, 3, 3, 5]
 const RATES = [200, 500, 1_000]
 const WINDOWS = [1, 1, 1, 16]
 /** These lengths are multiples of the time that the system needs for a failover. */
@@ -61,9 +61,8 @@ export function drawTest(space: SearchSpace, seed: number): Drawn {
   return { options, test: { workload, nodes, rate, timeMs, faults, settings, ...(upgradeTo && { upgradeTo }) } }
 }
 
-function withLoad(start: Draft, { variations }: SearchSpace, random: Random): Draft {
-  const { rate, nodes: usualSize } = start.run.scenario
-  const sizes = variations.nodes ?? (usualSize === USUAL_SIZES[0] ? USUAL_SIZES : [])
+function withLoad(start: Draft, { sizes }: SearchSpace, random: Random): Draft {
+  const { rate } = start.run.scenario
   // A workload with a low rate of its own does much in each operation.
   const rates = [...RATES.filter((each) => each < rate), rate, 2 * rate].filter(
     (each) => each <= Math.max(rate, ...RATES),
@@ -96,7 +95,9 @@ function isDefault({ run: { scenario } }: Draft, assignment: string): boolean {
 
 function withFaults(start: Draft, space: SearchSpace, seed: number, random: Random): Draft {
   const { system, scenario } = start.run
-  const { paceMs } = withCommonMoments(system.moments?.(scenario.settings), false)
+  // A fault that must outlast a lease takes the time of several failovers.
+  const faultMs = scenario.election?.faultMs ?? system.faultMs ?? 0
+  const paceMs = Math.max(withCommonMoments(system.moments?.(scenario.settings), false).paceMs, faultMs / 2)
   const time = lengthOf(random.pick(LENGTHS.run) * paceMs)
   const { nemesis } = space.fixed.options
   // The user's plan knows its own length, and a sweep ends by itself.
@@ -110,13 +111,17 @@ function withFaults(start: Draft, space: SearchSpace, seed: number, random: Rand
 }
 
 function withPlan(start: Draft, plan: ScenarioOptions, space: SearchSpace, random: Random): Draft | undefined {
+  // Each of these plans kills servers.
+  if (whyNotDrawn(kill, start, space) !== undefined || madeSafe(start, kill, space) !== start) return undefined
   if (plan.nemesis !== AIMED_POWER && plan.nemesis !== LOG_POINTS_POWER) return start.with(plan)
-  const planned = whyNotDrawn(power, start, space) === undefined ? madeSafe(start, power)?.with(plan) : undefined
+  const planned = whyNotDrawn(power, start, space) === undefined ? madeSafe(start, power, space)?.with(plan) : undefined
   return planned && withDiskRules(planned, random)
 }
 
 /** Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts. */
 function withPace(draft: Draft, paceMs: number, random: Random): Draft {
+  const { intensity, faultTime: given } = draft.options
+  if (intensity !== undefined || given !== undefined) return draft
   const faultTime = LENGTHS.longFault.map((times) => formatDurationMs(times * paceMs)).join('..')
   const longer = lengthOf(2 * draft.run.scenario.timeMs)
   const paces: readonly ScenarioOptions[] = [

@@ -13,11 +13,10 @@ export const COMMON_EVENTS = {
 }
 
 export function scopeOf(space: SearchSpace): ExplorationScope {
-  const { starts, variations, fixed } = space
-  const sizes = variations.nodes ?? [5]
+  const { starts, variations, fixed, sizes } = space
   const drafts = starts.flatMap((start) => [
     start,
-    ...sizes.flatMap((nodes) => start.with({ nodes: String(nodes) }) ?? []),
+    ...[...new Set(sizes)].flatMap((nodes) => start.with({ nodes: String(nodes) }) ?? []),
   ])
   const examined = BUILT_IN_FAMILIES.map((family) => {
     const reasons = drafts.map((draft) => whyNotDrawn(family, draft, space))

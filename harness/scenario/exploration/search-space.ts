@@ -1,13 +1,16 @@
 /** Works out what an exploration may draw, from the system's declaration and the user's options. It needs no engine. */
 import { upgrade } from '../../../nemesis/families/upgrade.ts'
-import type { System } from '../../contracts/system.ts'
+import { isLocal, type System } from '../../contracts/system.ts'
 import { acceptsAnyFunction, unsupported } from '../../contracts/workload.ts'
 import { CONFIG_PARTS, partOf } from '../../core/configuration.ts'
 import { UsageError } from '../../core/errors.ts'
 import { parseSettings } from '../../core/option-values.ts'
+import type { Scenario } from '../../core/scenario.ts'
 import type { Variations } from '../../core/variations.ts'
 import { WORKLOADS, workloadOn } from '../../workloads/index.ts'
+import { versionsToTry } from '../choose-version.ts'
 import { spelled } from '../configure.ts'
+import { survivesRestart } from '../default-faults.ts'
 import { loadRunPreparer, type RunPreparer } from '../prepare-run.ts'
 import type { ScenarioOptions } from '../scenario-options.ts'
 import { Draft, draftOrError, type Fixed } from './draft.ts'
@@ -19,49 +22,76 @@ export type SearchSpace = {
   readonly variations: Variations
   /** A draft for each workload, with the settings that it needs. Every seed begins with one of them. */
   readonly starts: readonly [Draft, ...Draft[]]
+  readonly sizes: readonly number[]
   readonly hasDiskFaults: boolean
+  /** False if a server that is restarted may have lost its data by design. */
+  readonly keepsData: boolean
+  /** True if the user has given a configuration file. It also decides the size, and the settings that it leaves out. */
+  readonly hasFiles: boolean
   /** The version to which a seed may upgrade the cluster: the user's, or else the newest that the system accepts. */
   readonly upgradeTo: string | undefined
 }
 
+const USUAL_SIZES = [3, 3, 3, 5]
+
 /** Rejects with UsageError or PluginError if no workload can run with the user's options. */
-export async function loadSearchSpace(typed: ScenarioOptions): Promise<SearchSpace> {
-  const { powerLoss, upgradeTo, ...rest } = typed
-  // An upgrade is one fault among many, unless the user has chosen the faults too.
-  const options = typed.nemesis === undefined || upgradeTo === undefined ? rest : { ...rest, upgradeTo }
-  const preparer = await loadRunPreparer(options)
-  if (preparer.system.runtime === 'sim')
-    throw new UsageError('BAD_OPTION', `${preparer.system.name} is simulated, and this explores real clusters`, {
+export async function loadSearchSpace({ powerLoss, upgradeTo, ...typed }: ScenarioOptions): Promise<SearchSpace> {
+  const preparer = await loadRunPreparer(typed)
+  const { system, running } = preparer
+  if (system.runtime === 'sim')
+    throw new UsageError('BAD_OPTION', `${system.name} is simulated, and this explores real clusters`, {
       hint: 'In a suite, write `campaign: true` for a simulated system.',
     })
-  const entries = workloadEntries(preparer, options)
-  const preparers = new Map<string | undefined, RunPreparer>()
-  for (const { workload } of entries)
-    if (!preparers.has(workload))
-      preparers.set(workload, workload === undefined ? preparer : await loadRunPreparer({ ...options, workload }))
-  const fixed = { options, settings: fixedSettings([preparer, ...preparers.values()], options) }
-  const outcomes = entries.map((entry) => startOf(preparers.get(entry.workload) as RunPreparer, fixed, entry))
-  const [first, ...others] = outcomes.filter((each) => each instanceof Draft)
-  if (first === undefined) throw outcomes[0]
+  // A run falls back to another version if it must, whereas all runs of an exploration must test the same.
+  const [version] = versionsToTry(system, typed, running)
+  // An upgrade is one fault among many, unless the user has chosen the faults too.
+  const options = { ...typed, ...(version && { version }), ...(typed.nemesis && upgradeTo && { upgradeTo }) }
+  const declared = { ...system.explore, ...running?.variations }
+  const { fixed, starts } = await startsOf(preparer, workloadEntries(system, declared, options), options)
+  const [first] = starts
   const upgraded = upgradeTo !== undefined && first.orError({ upgradeTo, nemesis: upgrade.type })
   if (upgraded instanceof UsageError) throw upgraded
-  const variations = withoutUsersChoices(preparer.variations, options)
-  const starts = [first, ...others] as const
+  const hasFiles = CONFIG_PARTS.some((part) => options[`${part}Config`] !== undefined)
+  const { election: _, ...run } = first.run.scenario
   return {
     preparer,
     fixed,
-    variations,
+    variations: hasFiles ? { ...declared, settings: {} } : declared,
     starts,
+    sizes: hasFiles ? [] : (declared.nodes ?? (run.nodes === USUAL_SIZES[0] ? USUAL_SIZES : [])),
     hasDiskFaults: powerLoss === true,
+    keepsData: isLocal(system) || survivesRestart(system, run, running),
+    hasFiles,
     upgradeTo: upgradeTo ?? newestUpgrade(first),
   }
+}
+
+async function startsOf(
+  preparer: RunPreparer,
+  entries: readonly WorkloadEntry[],
+  options: ScenarioOptions,
+): Promise<Pick<SearchSpace, 'fixed' | 'starts'>> {
+  const preparers = new Map<string | undefined, RunPreparer>([[undefined, preparer]])
+  for (const { workload } of entries)
+    if (workload && !preparers.has(workload)) preparers.set(workload, await loadRunPreparer({ ...options, workload }))
+  const plain = [...preparers.values()].map((each) => startOf(each, { options, settings: new Set() }, { set: [] }))
+  const given = plain.find((each) => each instanceof Draft)
+  const fixed = { options, settings: fixedSettings(preparer.system, options, given?.run.scenario) }
+  const outcomes = entries.map((entry) => startOf(preparers.get(entry.workload) as RunPreparer, fixed, entry))
+  const possible = outcomes.filter((each) => each instanceof Draft)
+  // A workload's own settings must not take back a risk that the user has chosen, unless no workload runs without that.
+  const faithful = possible.filter(({ risks }) => given?.risks.isSubsetOf(risks) ?? true)
+  const [first, ...others] = faithful.length > 0 ? faithful : possible
+  if (first === undefined) throw outcomes[0]
+  return { fixed, starts: [first, ...others] }
 }
 
 /** A workload, and the assignments that it needs. Without a name it is the user's choice, or else the system's own. */
 type WorkloadEntry = { readonly workload?: string; readonly set: readonly string[] }
 
 function workloadEntries(
-  { system, variations }: RunPreparer,
+  system: System,
+  variations: Variations,
   { workload, client }: ScenarioOptions,
 ): readonly WorkloadEntry[] {
   // Nobody knows what else a client can do that does not list its functions.
@@ -96,24 +126,17 @@ function startOf(preparer: RunPreparer, fixed: Fixed, { workload, set }: Workloa
 }
 
 /** Returns the names of the settings that the user has decided. One of ordeal's settings and the vendor's keys behind it count as one. */
-function fixedSettings(preparers: readonly RunPreparer[], options: ScenarioOptions): ReadonlySet<string> {
-  const { system } = preparers[0] as RunPreparer
-  const drafts = preparers.map((each) => startOf(each, { options, settings: new Set() }, { set: [] }))
-  const { settings = {}, attached } = drafts.find((each) => each instanceof Draft)?.run.scenario ?? {}
+function fixedSettings(system: System, options: ScenarioOptions, scenario: Scenario | undefined): ReadonlySet<string> {
   const given = [
     ...Object.keys(spelled(system.configuration, parseSettings(options.set ?? []))),
-    ...Object.keys(settings).filter((name) => partOf(name) !== undefined),
+    ...Object.keys(scenario?.settings ?? {}).filter((name) => partOf(name) !== undefined),
     // The servers of a compose file keep their own configuration.
-    ...(attached === undefined ? [] : (system.configuration?.ofServers ?? [])),
+    ...(options.compose === undefined ? [] : (system.configuration?.ofServers ?? [])),
   ]
   const synonyms = (system.configuration?.aliases ?? []).map(({ setting, keys }) => [setting, ...keys])
-  return new Set([...given, ...synonyms.filter((names) => names.some((name) => given.includes(name))).flat()])
-}
-
-/** A configuration file also decides the size, and the settings that it leaves out. Only thresholds may differ from its defaults. */
-function withoutUsersChoices(variations: Variations, options: ScenarioOptions): Variations {
-  const hasFiles = CONFIG_PARTS.some((part) => options[`${part}Config`] !== undefined)
-  return hasFiles ? { ...variations, nodes: [], settings: {} } : variations
+  // A server may take one length of time in several units, of which the finest wins.
+  const inMs = given.map((name) => name.replace(/\.(hours|minutes)$/, '.ms'))
+  return new Set([...given, ...inMs, ...synonyms.filter((names) => names.some((name) => given.includes(name))).flat()])
 }
 
 function newestUpgrade(draft: Draft): string | undefined {

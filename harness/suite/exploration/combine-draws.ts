@@ -5,11 +5,13 @@ import {
   type ExplorationFinding,
   type ExplorationResult,
   type ExplorationScope,
+  knownAs,
   type Occurrence,
   type OpenDraws,
   type RunCounts,
 } from '../../core/results/exploration.ts'
-import { isCovered, type KnownAnomalies, type TimedRun } from '../../core/results/suite-result.ts'
+import type { KnownAnomalies, TimedRun } from '../../core/results/suite-result.ts'
+import { UNDRAWN } from '../../scenario/aimed-nemesis.ts'
 import type { JournalEntry } from '../journal.ts'
 
 /** An entry, with the id of the journal that has it. The entries of a journal must be in their order. */
@@ -19,6 +21,12 @@ export type EntryOfShard = JournalEntry & { readonly journal: { readonly id: str
 type Draw = { readonly run: TimedRun & { readonly draw: DrawRecord }; readonly afterSeconds: number }
 type Seen = Draw & { readonly finding: Occurrence }
 
+type SortedEntries = {
+  readonly draws: readonly Draw[]
+  readonly unjudged: readonly JournalEntry[]
+  readonly followUpSeconds: number
+}
+
 export type CombinedDraws = { readonly runs: readonly TimedRun[]; readonly exploration: ExplorationResult }
 
 export function combineDraws(
@@ -27,7 +35,7 @@ export function combineDraws(
   entries: readonly EntryOfShard[],
 ): CombinedDraws {
   const { draws, unjudged, followUpSeconds } = drawsAmong(entries)
-  const concluded = draws.map(({ run }) => run).filter(({ draw }) => draw.doubt === undefined)
+  const concluded = draws.map(({ run }) => run).filter(({ status }) => status !== 'unknown')
   const tally = (namesOf: (draw: DrawRecord) => readonly string[]) =>
     countsOf(concluded.flatMap(({ draw }) => namesOf(draw)))
   const exploration: ExplorationResult = {
@@ -46,7 +54,7 @@ export function combineDraws(
       sizes: tally(({ test }) => [String(test.nodes)]),
       // A plan such as `aimed` counts besides the families that it injected.
       faults: tally(({ test, inForce }) => [
-        ...new Set([...inForce, ...test.faults.filter((each) => !scope.faults.includes(each))]),
+        ...new Set([...inForce, ...test.faults.filter((each) => UNDRAWN.has(each))]),
       ]),
       settings: tally(({ test }) => test.settings),
       events: tally(({ events }) => events),
@@ -55,11 +63,14 @@ export function combineDraws(
   return { runs: concluded.sort((a, b) => a.seed - b.seed), exploration }
 }
 
-/** A later entry of the same seed and journal is a follow-up, and replaces the run. If the follow-up was stopped, only its time counts. */
-function drawsAmong(entries: readonly EntryOfShard[]) {
+/**
+ * A later entry of the same seed and journal is a follow-up, and replaces the run. If the follow-up was stopped, or its files were lost
+ * with a pod, only its time counts. A seed that was retried after an error is one draw.
+ */
+function drawsAmong(entries: readonly EntryOfShard[]): SortedEntries {
   const draws = new Map<string, Draw>()
   const elapsed = new Map<string, number>()
-  const unjudged: JournalEntry[] = []
+  const unjudged = new Map<number, JournalEntry>()
   let followUpSeconds = 0
   for (const { journal, ...entry } of entries) {
     const key = `${journal.id} ${entry.seed}`
@@ -67,12 +78,14 @@ function drawsAmong(entries: readonly EntryOfShard[]) {
     const afterSeconds = (elapsed.get(journal.id) ?? 0) + secondsOf(entry)
     elapsed.set(journal.id, afterSeconds)
     if (earlier !== undefined) followUpSeconds += secondsOf(entry)
-    if ('status' in entry && entry.draw !== undefined) {
+    if (!('status' in entry) || entry.draw === undefined) unjudged.set(entry.seed, entry)
+    else if (earlier === undefined || entry.folder !== undefined) {
       const { cell: _, ...run } = { ...entry, draw: entry.draw, seconds: earlier?.run.seconds ?? entry.seconds }
       draws.set(key, { run, afterSeconds: earlier?.afterSeconds ?? afterSeconds })
-    } else if (earlier === undefined) unjudged.push(entry)
+    }
   }
-  return { draws: [...draws.values()], unjudged, followUpSeconds }
+  for (const { run } of draws.values()) unjudged.delete(run.seed)
+  return { draws: [...draws.values()], unjudged: [...unjudged.values()], followUpSeconds }
 }
 
 function findingsOf(
@@ -81,31 +94,23 @@ function findingsOf(
   known: KnownAnomalies,
 ): readonly ExplorationFinding[] {
   const all = draws.flatMap((draw) => draw.run.draw.findings.map((finding) => ({ ...draw, finding })))
-  const findings = [...Map.groupBy(all, ({ finding }) => finding.name).values()]
+  return [...Map.groupBy(all, ({ finding }) => finding.name).values()]
     .map((seen) => findingOf(seen, scope, known))
     .sort(
       (a, b) =>
         Number(counts(b, scope)) - Number(counts(a, scope)) || a.rank - b.rank || b.seeds.length - a.seeds.length,
     )
-  // Symptoms that never came apart are one finding. A crash has a name of its own, so it stays apart.
-  const keyOf = (each: ExplorationFinding) =>
-    each.kind === 'crash' ? each.name : [each.seeds, each.isFailing, each.known, counts(each, scope)].join()
-  return [...Map.groupBy(findings, keyOf).values()].map(([worst, ...lesser]) => ({
-    ...(worst as ExplorationFinding),
-    companions: lesser.map(({ name, headline }) => ({ name, headline })),
-  }))
 }
 
 function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownAnomalies): ExplorationFinding {
   const { finding, run } = seen.toSorted(compareExamples)[0] as Seen
-  const reason = Object.entries(known).find(([name]) => isCovered(finding.name, [name]))?.[1]
+  const reason = known[knownAs(finding, known) ?? '']
   const { test, subject, command } = run.draw
   return {
     ...finding,
     // Whether a bug fits depends on the faults of a run too.
     bugs: [...new Set(seen.flatMap((each) => each.finding.bugs))],
     seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
-    companions: [],
     firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds)),
     isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
     ...(reason !== undefined && { known: reason }),
@@ -121,6 +126,7 @@ function compareExamples(a: Seen, b: Seen): number {
     Number(finding.followUp === undefined),
     Number(run.folder === undefined),
     finding.rank,
+    finding.faultsBefore,
   ]
   const other = costsOf(b)
   return costsOf(a).reduce((order, cost, i) => order || cost - (other[i] as number), 0)
@@ -128,7 +134,9 @@ function compareExamples(a: Seen, b: Seen): number {
 
 function inconclusiveAmong(draws: readonly Draw[], unjudged: readonly JournalEntry[]): readonly OpenDraws[] {
   const all = [
-    ...draws.flatMap(({ run: { draw, seed, folder } }) => (draw.doubt ? { ...draw.doubt, seed, folder } : [])),
+    ...draws.flatMap(({ run: { draw, seed, folder, status } }) =>
+      draw.doubt && status === 'unknown' ? { ...draw.doubt, seed, folder } : [],
+    ),
     ...unjudged.flatMap((entry) =>
       'error' in entry ? { code: 'error', sentence: entry.error, seed: entry.seed, folder: undefined } : [],
     ),

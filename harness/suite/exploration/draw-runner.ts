@@ -3,7 +3,7 @@ import { globSync, lstatSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { listed } from '../../../reports/format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
-import { doubtsOf } from '../../core/doubts/doubt.ts'
+import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord } from '../../core/results/exploration.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -11,7 +11,6 @@ import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
 import { executeKeepingViolation } from '../../execute/recorded-before-error.ts'
 import { withReports } from '../../execute/write-reports.ts'
-import { onAvailableVersion } from '../../scenario/choose-version.ts'
 import { drawTest, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
 import { refusedFaults } from '../../scenario/exploration/refused-faults.ts'
 import { scopeOf, subjectOf } from '../../scenario/exploration/scope.ts'
@@ -21,7 +20,7 @@ import { identityOf } from '../cell-identity.ts'
 import { asTyped } from '../cell-options.ts'
 import type { Cell } from '../cells.ts'
 import { withHiddenInRun } from '../hidden-anomalies.ts'
-import type { CellRun } from '../judged-run.ts'
+import { assertionsOf, type CellRun } from '../judged-run.ts'
 import { warnOfUnknownNames } from '../known-names.ts'
 import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
@@ -30,6 +29,9 @@ import { ExplorationGuide } from './guide.ts'
 import { type Judging, judgedDraw } from './judged-draw.ts'
 import { occurrencesIn } from './occurrences.ts'
 import { eventsIn } from './seen-events.ts'
+
+/** Each exploration learns for itself what the machine lacks, so none shares its preparation with another. */
+let explorations = 0
 
 /** Checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function drawRunner({ explore: _, failOnUnspecified, ...options }: Cell['options']): Promise<CellRunner> {
@@ -54,7 +56,7 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
     length: { timeMs: hasOwnTime ? scenario.timeMs : LONGEST_TEST_MS },
     runsAlone: scenario.maxOutageMs !== undefined,
     ...(scenario.configuration && { configured: scenario.settings }),
-    imagesKey: JSON.stringify(['exploration', scope.subject, space.hasDiskFaults, space.upgradeTo]),
+    imagesKey: `exploration ${++explorations}`,
     getImages: (observer) => prepareMachine(space, impossible, observer),
     run: (seed, context) => runDraw(space, seed, judging, context),
     exploration: { scope, guide, followUp: (order, context) => runFollowUp(space, order, judging, context) },
@@ -67,12 +69,9 @@ async function prepareMachine(space: SearchSpace, impossible: Set<string>, obser
   const images = {}
   const skip = (what: readonly string[], why: string): void => {
     for (const each of what) impossible.add(each)
-    observer.onMessage?.(`note: seeds that draw ${listed(what)} are skipped, because ${why}`)
+    observer.onMessage?.(`note: this machine cannot run the seeds that draw ${listed(what)}, because ${why}`)
   }
-  for (const { options } of space.starts) {
-    const prepared = await onAvailableVersion((await loadRunPreparer(options)).prepareOffline(0), observer)
-    Object.assign(images, await getImages(system, prepared.scenario, observer))
-  }
+  for (const { run } of space.starts) Object.assign(images, await getImages(system, run.scenario, observer))
   for (const { faults, why } of await refusedFaults(space, observer)) skip(faults, why)
   const { upgradeTo } = space
   if (upgradeTo !== undefined)
@@ -94,7 +93,11 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
   const { verdict } = finished.record
   // The analysis lists the crashes itself. Outages and caveats depend on the test, which each seed draws anew.
   const { crashes, warning, risks, notChecked, ...figures } = figuresOfRun(finished.record)
-  const run = judgedDraw({ seed, verdict, figures }, drawOf(finished, test, space), judging)
+  const run = judgedDraw(
+    { seed, verdict, figures, ...assertionsOf([finished.record]) },
+    drawOf(finished, test, space),
+    judging,
+  )
   warnOfUnknownNames(judging.known, run.kinds, observer)
   if (keeps(run)) return { ...run, folder: withReports(finished, root, observer) }
   rmSync(finished.directory, { recursive: true, force: true })
@@ -104,8 +107,7 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
 function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
   const { record, directory } = finished
   const findings = occurrencesIn(finished, preparer.system)
-  const isConclusive = record.verdict === 'valid' || findings.some(({ isOfObservation }) => !isOfObservation)
-  const [{ code, sentence } = { code: 'unspecified', sentence: 'no reason was given' }] = doubtsOf(record)
+  const doubt = doubtsOf(record).find((each) => !isFinding(each))
   const confirmed = record.faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   return {
     test,
@@ -116,7 +118,7 @@ function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }
     clientSeconds: (record.timings?.mainMs ?? 0) / 1000,
     bytes: globSync('**', { cwd: directory }).reduce((sum, file) => sum + lstatSync(join(directory, file)).size, 0),
     findings,
-    ...(!isConclusive && { doubt: { code, sentence: clipped(sentence, LONGEST_SENTENCE) } }),
+    ...(doubt && { doubt: { code: doubt.code, sentence: clipped(doubt.sentence, LONGEST_SENTENCE) } }),
   }
 }
 

@@ -1,15 +1,15 @@
 /** Decides when an exploration follows up a finding, and which seeds it skips. It reads no clock: the journal's entries have the times. */
 import { Random } from '../../core/random.ts'
-import { counts, type DrawnTest, type DrawRecord, type Occurrence } from '../../core/results/exploration.ts'
-import { isCovered, type TimedRun } from '../../core/results/suite-result.ts'
+import { counts, type DrawnTest, type DrawRecord, knownAs, type Occurrence } from '../../core/results/exploration.ts'
+import type { TimedRun } from '../../core/results/suite-result.ts'
 import type { JournalEntry } from '../journal.ts'
 import type { FollowUpOrder, Guide } from '../runner-contract.ts'
 import type { Judging } from './judged-draw.ts'
 
 /** Follow-ups get at most this share of the budget, and of the time that the exploration has had so far. */
 const FOLLOW_UP_SHARE = 1 / 3
-/** Follow-ups wait until each can have the `wanted` time, or the budget is about to end. With less than `least`, hardly a try fits. */
-const FOLLOW_UP_MS = { least: 2 * 60_000, wanted: 10 * 60_000, most: 15 * 60_000 }
+/** A finding gets its share of the time for follow-ups, within these bounds. At the end of the budget, `least` still allows a few tries. */
+const FOLLOW_UP_MS = { least: 2 * 60_000, usual: 4 * 60_000, most: 15 * 60_000 }
 /** A follow-up needs this long to remove its last cluster and to write its reports. */
 const CLOSING_MS = 15_000
 /** The tests that show one bug may show others too, so some of them are always kept. */
@@ -38,10 +38,11 @@ export class ExplorationGuide implements Guide {
 
   note(entry: JournalEntry): void {
     const ms = 1000 * (('seconds' in entry && entry.seconds) || 0)
-    const isFollowUp = entry.seed === this.#following
-    if (isFollowUp) this.#following = undefined
-    if (isFollowUp) this.#followUpMs += ms
+    const followed = 'status' in entry ? entry.draw?.followedUp : undefined
+    if (followed !== undefined) this.#followed.add(followed)
+    if (entry.seed === this.#following || followed !== undefined) this.#followUpMs += ms
     else this.#searchMs += ms
+    if (entry.seed === this.#following) this.#following = undefined
     if ('status' in entry && entry.draw !== undefined) this.#runs.set(entry.seed, { ...entry, draw: entry.draw })
   }
 
@@ -56,20 +57,22 @@ export class ExplorationGuide implements Guide {
     const earnedMs = (this.#searchMs * FOLLOW_UP_SHARE) / (1 - FOLLOW_UP_SHARE)
     const creditMs = Math.min(earnedMs, FOLLOW_UP_SHARE * budgetMs) - this.#followUpMs
     const usableMs = Math.min(creditMs, leftMs - CLOSING_MS)
-    const isDue = creditMs >= pending.length * FOLLOW_UP_MS.wanted || leftMs <= creditMs + this.#usualRunMs()
+    // One share is kept for a worse finding that may still come.
+    const shareMs = (FOLLOW_UP_SHARE * budgetMs - this.#followUpMs) / (pending.length + 1)
+    const wantedMs = Math.min(Math.max(shareMs, FOLLOW_UP_MS.usual), FOLLOW_UP_MS.most)
+    const isEnding = leftMs <= creditMs + this.#usualRunMs()
     const [next] = pending
-    if (next === undefined || !isDue || usableMs < FOLLOW_UP_MS.least) return undefined
+    if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
     this.#followed.add(next.finding.name)
     this.#following = next.run.seed
-    const shareMs = Math.max(2 * FOLLOW_UP_MS.least, usableMs / pending.length)
-    return { run: next.run, finding: next.finding.name, budgetMs: Math.min(shareMs, usableMs, FOLLOW_UP_MS.most) }
+    return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs) }
   }
 
-  /** Returns the findings that await their follow-up, the worst first, each with the shortest of its kept runs. */
+  /** Returns the findings that await their follow-up, the worst first, each with the kept run that had the fewest faults before it. */
   #pending(): readonly { readonly run: DrawnRun; readonly finding: Occurrence }[] {
     const { scope, known = {} } = this.#parts
-    const isOpen = ({ name, isOfObservation }: Occurrence): boolean =>
-      !isOfObservation && !this.#followed.has(name) && !isCovered(name, Object.keys(known))
+    const isOpen = (finding: Occurrence): boolean =>
+      !finding.isOfObservation && !this.#followed.has(finding.name) && knownAs(finding, known) === undefined
     const all = [...this.#runs.values()]
       .filter(({ folder }) => folder !== undefined)
       .flatMap((run) => run.draw.findings.filter(isOpen).map((finding) => ({ run, finding })))
@@ -77,7 +80,7 @@ export class ExplorationGuide implements Guide {
         (a, b) =>
           Number(counts(b.finding, scope)) - Number(counts(a.finding, scope)) ||
           a.finding.rank - b.finding.rank ||
-          a.run.draw.test.timeMs - b.run.draw.test.timeMs,
+          a.finding.faultsBefore - b.finding.faultsBefore,
       )
     return all.filter(({ finding }, i) => all.findIndex((each) => each.finding.name === finding.name) === i)
   }

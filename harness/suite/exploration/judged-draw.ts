@@ -1,32 +1,37 @@
 /** Gives a draw the status, the names and the failure by which `known`, baselines and the reports of a suite treat any run. */
 import { capitalized } from '../../../reports/format.ts'
-import { counts, type DrawRecord, type ExplorationScope } from '../../core/results/exploration.ts'
-import { type Failure, isCovered, type JudgedRun, type KnownAnomalies } from '../../core/results/suite-result.ts'
+import { failureOfFinding } from '../../../reports/suite/rows.ts'
+import { counts, type DrawRecord, type ExplorationScope, knownAs } from '../../core/results/exploration.ts'
+import { isCovered, type JudgedRun, type KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { CellRun } from '../judged-run.ts'
 
 export type Judging = { readonly scope: ExplorationScope; readonly known?: KnownAnomalies | undefined }
 
+/** A draw whose status is unknown has reached no conclusion. A finding that is tolerated does not make up for an undecided check. */
 export function judgedDraw(
-  { seed, verdict, figures }: Pick<JudgedRun, 'seed' | 'verdict' | 'figures'>,
+  { seed, verdict, figures, assertions }: Pick<JudgedRun, 'seed' | 'verdict' | 'figures' | 'assertions'>,
   draw: DrawRecord,
   { scope, known = {} }: Judging,
 ): CellRun {
   const counting = draw.findings.filter((each) => counts(each, scope))
-  const found = counting.map(({ name }) => name)
-  const unlisted = counting.find(({ name }) => !isCovered(name, Object.keys(known)))
+  // A result keeps only names, so a finding that `known` accepts only by its group is stored under that.
+  const found = counting.map((each) =>
+    isCovered(each.name, Object.keys(known)) ? each.name : (knownAs(each, known) ?? each.name),
+  )
+  const unlisted = counting.find((each) => knownAs(each, known) === undefined)
   const headline = (unlisted ?? draw.findings[0])?.headline
-  const run = { seed, verdict, draw, kinds: found, figures: { ...figures, ...(headline && { headline }) } }
-  if (unlisted !== undefined) {
-    const { name: kind, headline, rows, evidence: witness } = unlisted
-    const cause = [`${headline}.`, ...rows.map(({ text }) => text)].join(' ')
-    return { ...run, status: 'failed', found, failure: { kind, headline, cause, rows, witness, repeat: draw.command } }
+  const run = {
+    seed,
+    verdict,
+    draw,
+    kinds: found,
+    figures: { ...figures, ...(headline && { headline }) },
+    ...(found.length > 0 && { found }),
+    ...(assertions && { assertions }),
+    ...(draw.doubt && { isUndecided: true as const }),
   }
-  if (draw.doubt === undefined) return { ...run, status: 'passed', ...(found.length > 0 && { found }) }
-  const failure: Failure = {
-    kind: 'unknown',
-    cause: capitalized(draw.doubt.sentence),
-    witness: '',
-    repeat: draw.command,
-  }
+  if (unlisted !== undefined) return { ...run, status: 'failed', failure: failureOfFinding(unlisted, draw.command) }
+  if (draw.doubt === undefined) return { ...run, status: 'passed' }
+  const failure = { kind: 'unknown', cause: capitalized(draw.doubt.sentence), witness: '', repeat: draw.command }
   return { ...run, status: 'unknown', failure }
 }

@@ -5,12 +5,15 @@
 import { crashesOf, crashPlace, crashText } from '../../../reports/crash-sentences.ts'
 import { asSentence, capitalized, listed } from '../../../reports/format.ts'
 import { quoteLines } from '../../../reports/quote-sentences.ts'
+import { familyIn } from '../../../reports/suspects/fault-steps.ts'
+import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
 import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
 import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { INTERFERENCE } from '../../core/doubts/unjudged.ts'
+import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
 import { rankedIn } from '../../core/results/expectation.ts'
 import type { Occurrence } from '../../core/results/exploration.ts'
@@ -19,11 +22,11 @@ import type { RunRecord } from '../../core/results/record.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import { bugsWithSymptom } from '../../execute/known-bugs.ts'
 import { periodOf } from '../../execute/shrink/suspects.ts'
-import { unpromisedAmong } from '../../scenario/exploration/promised-faults.ts'
+import { isUnpromised } from '../../scenario/exploration/promised-faults.ts'
 import { failureOfRun } from '../judged-run.ts'
 
 type Judged = Pick<FinishedRun, 'record' | 'history'>
-type Symptom = Omit<Occurrence, 'bugs' | 'unspecified'>
+type Symptom = Omit<Occurrence, 'bugs' | 'unspecified' | 'faultsBefore'>
 
 /** The ways in which a system fails to come back, the worst first. */
 const FAILURES: { readonly [code: string]: string } = {
@@ -35,8 +38,9 @@ const FAILURES: { readonly [code: string]: string } = {
 }
 /** Anomalies have the ranks below these. */
 const RANKS = { failure: 1_000, crash: 2_000, observation: 3_000 }
-/** A crash has ended its server if the exit followed within this time. */
-const EXIT_WITHIN_NS = 10e9
+const EXIT = 'unexpected-exit'
+/** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
+const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
 const EVIDENCE_LENGTH = 4_000
 
 /** The worst finding comes first. */
@@ -45,17 +49,21 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
   const failures = failuresOf(record)
   const crashes = crashesOf(record).map((crash) => ({ crash, fatal: failuresWith(crash, failures, record) }))
   const unexplained = failures.filter((failure) => !crashes.some(({ fatal }) => fatal.includes(failure)))
+  // All failures but an exit are signs that the system did not come back.
+  const alike = Map.groupBy(unexplained, ({ code }) => code === EXIT).values()
   const symptoms = [
     ...anomaliesOf(run),
-    ...(unexplained.length === 0 ? [] : [ofFailures(unexplained, record)]),
+    ...alike.map((same) => ofFailures(same, record)),
     ...crashes.map(({ crash, fatal }) => ofCrash(crash, fatal, record)),
   ]
   return symptoms
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => {
-      const unspecified = whyUnspecified(symptom, run, system)
+      const before = faultsBefore(symptom, run)
+      const unspecified = whyUnspecified(symptom, before, record, system)
       const evidence = clipped(symptom.evidence, EVIDENCE_LENGTH)
-      return { ...symptom, evidence, bugs: bugsOf(symptom.name, record, system), ...(unspecified && { unspecified }) }
+      const bugs = bugsOf(symptom.name, record, system)
+      return { ...symptom, evidence, bugs, faultsBefore: before.length, ...(unspecified && { unspecified }) }
     })
 }
 
@@ -63,7 +71,8 @@ function anomaliesOf({ record, history }: Judged): readonly Symptom[] {
   const all = record.verdict === 'invalid' ? rankedIn(record) : []
   const ofLoss = consequencesOfLoss(record.results)
   const names = [...new Set(all.map(({ name }) => name))]
-  const distinct = names.filter((name, i) => i === 0 || !ofLoss.includes(name))
+  const loss = all.find(({ name, group }) => group === ANY_LOSS && ofLoss.includes(name))
+  const distinct = names.filter((name, i) => i === 0 || name === loss?.name || !ofLoss.includes(name))
   return distinct.map((name) => {
     // A report describes the worst anomaly that is not known.
     const others = Object.fromEntries(names.filter((each) => each !== name).map((each) => [each, 'described apart']))
@@ -73,7 +82,16 @@ function anomaliesOf({ record, history }: Judged): readonly Symptom[] {
       witness,
     } = failureOfRun(record, history, name === names[0] ? undefined : others)
     const described = rows.filter(({ label }) => ['what', 'example', 'why'].includes(label))
-    return { name, kind: 'anomaly', headline, rank: severityOf(name), rows: described, evidence: witness }
+    const { group } = all.find((each) => each.name === name) ?? {}
+    return {
+      name,
+      ...(group && { group }),
+      kind: 'anomaly',
+      headline,
+      rank: severityOf(name),
+      rows: described,
+      evidence: witness,
+    }
   })
 }
 
@@ -81,7 +99,11 @@ function anomaliesOf({ record, history }: Judged): readonly Symptom[] {
 function failuresOf(record: RunRecord): readonly Doubt[] {
   const doubts = doubtsOf(record)
   if (doubts.some(({ code }) => code in INTERFERENCE)) return []
-  return doubts.filter((doubt) => isFinding(doubt) && doubt.name === undefined).sort((a, b) => rankOf(a) - rankOf(b))
+  const failures = doubts.filter((doubt) => isFinding(doubt) && doubt.name === undefined)
+  // A sweep restarts a cluster that stands still, so that it may well work at the end.
+  const isStuck = failures.length === 0 && record.logPoints?.ended === 'stuck' && record.faults.length > 0
+  const stall = isStuck ? doubts.find(({ code }) => code === 'plan-not-followed') : undefined
+  return stall ? [{ ...stall, code: 'not-recovered' }] : failures.sort((a, b) => rankOf(a) - rankOf(b))
 }
 
 function rankOf({ code }: Doubt): number {
@@ -89,11 +111,19 @@ function rankOf({ code }: Doubt): number {
   return RANKS.failure + (codes.includes(code) ? codes.indexOf(code) : codes.length)
 }
 
-/** If the crash ended its server, returns the failures of that node. A crash has a name that tells bugs apart, which they lack. */
-function failuresWith({ first }: Crash, failures: readonly Doubt[], { exits = [] }: RunRecord): readonly Doubt[] {
-  const { node, timeNs = Number.NaN } = first
-  const isFatal = exits.some((exit) => exit.node === node && Math.abs(exit.timeNs - timeNs) <= EXIT_WITHIN_NS)
-  return isFatal ? failures.filter(({ sentence }) => sentence.split(/[^\w-]+/).includes(node)) : []
+/**
+ * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
+ * A crash has a name that tells bugs apart, which they lack.
+ */
+function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [] }: RunRecord): readonly Doubt[] {
+  const { node, timeNs = Number.NaN } = crash.first
+  const own = exits.filter((exit) => exit.node === node)
+  const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)
+  const isFatal =
+    next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
+  const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
+  if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
+  return failures.filter(({ sentence }) => sentence.split(/[^\w-]+/).includes(node))
 }
 
 function ofFailures(failures: readonly Doubt[], { quotes = [] }: RunRecord): Symptom {
@@ -131,22 +161,37 @@ function ofCrash(crash: Crash, fatal: readonly Doubt[], record: RunRecord): Symp
   }
 }
 
-/** An unspecified fault that had begun before the finding may have caused it. Only a run without that fault can rule this out. */
-function whyUnspecified({ name, kind }: Symptom, { record, history }: Judged, system: System): string | undefined {
+/** Returns the types of the faults that had begun when the finding was complete. */
+function faultsBefore({ name, kind }: Symptom, { record, history }: Judged): readonly string[] {
+  const { toNs } =
+    kind === 'failure' ? periodOfDoubt(record, { code: name }) : periodOf(record, history, { name, kind, checker: '' })
+  return faultsUntil(record, toNs).map(({ summary }) => summary.type)
+}
+
+/** An unspecified fault that came before the finding may have caused it. Only a run without that fault can rule this out. */
+function whyUnspecified(
+  { name }: Symptom,
+  before: readonly string[],
+  record: RunRecord,
+  system: System,
+): string | undefined {
   const rows = record.declared?.promises ?? []
   const open = rows.find(({ promised, explains }) => promised === 'unspecified' && explains?.anomalies?.includes(name))
   if (open !== undefined) return `${system.name} does not say whether this holds: “${open.guarantee}”.`
-  const { toNs } = periodOf(record, history, { name, kind, checker: '' })
-  const before = faultsUntil(record, toNs).map(({ summary }) => summary.type)
-  const faults = unpromisedAmong(before, { rows, all: system.promises })
+  const faults = [...new Set(before)].filter((type) =>
+    isUnpromised(familyIn(record, type) ?? { type }, { rows, all: system.promises }),
+  )
   if (faults.length === 0) return undefined
   const promises = system.promises.length === 0 ? "Raft's promises" : `The promises of ${system.name}`
   return `${promises} do not cover ${listed(faults)}, which came before it.`
 }
 
+/** After an upgrade, nobody knows which version showed an anomaly. */
 function bugsOf(finding: string, { scenario, counts, faults }: RunRecord, system: System): readonly string[] {
-  const { version, settings, nodes, attached } = scenario
-  const tested = { version: attached === undefined ? version : undefined, settings, nodes }
+  const { version, upgradeTo, settings, nodes, attached } = scenario
+  const tested = { version: (attached ?? upgradeTo) === undefined ? version : undefined, settings, nodes }
   const run = { ...tested, functions: Object.keys(counts.byFunction), faults: faults.map(({ type }) => type) }
-  return bugsWithSymptom(system, run, finding).map(({ name, what }) => (name === undefined ? what : `${name}: ${what}`))
+  return bugsWithSymptom(system, run, finding).map(({ name, what }) =>
+    name === undefined ? what : `${what} (${name})`,
+  )
 }

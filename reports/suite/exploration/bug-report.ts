@@ -1,13 +1,12 @@
 /** Drafts a bug report in Markdown from one finding. It says what was seen and how to see it again, and names no cause. */
 import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
-import { capitalized } from '../../format.ts'
 import { plain, verbatim } from '../markdown.ts'
-import { bugsText, companionsText, followUpText, frequencyText, testText } from './sentences.ts'
+import { bugsText, companionsText, followUpSentences, frequencyText, type ShownFinding, testText } from './sentences.ts'
 
-export function bugReport(finding: ExplorationFinding, exploration: ExplorationResult): string {
+export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
   const { headline, rows, evidence, example, followUp, unspecified } = finding
   const sentences = [...rows.map(({ text }) => text), companionsText(finding), unspecified, bugsText(finding)]
-  const frequency = `Random tests showed it in ${frequencyText(finding, exploration)}. It ${followUp ? '' : 'was '}${followUpText(followUp)}.`
+  const frequency = `A random search showed it in ${frequencyText(finding, exploration)}, and avoided similar tests after the first. ${followUpSentences(followUp)}`
   return `${[
     `# ${plain(example.subject)}: ${plain(headline)}`,
     '## What happened',
@@ -31,6 +30,5 @@ function stepsOf({ example, followUp }: ExplorationFinding): readonly string[] {
     verbatim(smallest.plan.trimEnd()),
     'Then run:',
     verbatim(smallest.command),
-    plain(capitalized(smallest.needed)),
   ]
 }

@@ -1,6 +1,6 @@
 /** Shows one finding of an exploration: what was seen, how often, its smallest plan, and how to repeat and report it. */
 import { quoted } from '../../../harness/core/replay-command.ts'
-import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
+import { type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
 import { capitalized } from '../../format.ts'
 import { definition, details, tag } from '../../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../../html/markup.ts'
@@ -8,13 +8,21 @@ import { commandBox } from '../failure-card.ts'
 import { seedLabel } from '../rows.ts'
 import { linked } from '../run-table.ts'
 import { bugReport } from './bug-report.ts'
-import { bugsText, companionsText, folderOf, followUpText, frequencyText, minutesText, testText } from './sentences.ts'
+import {
+  bugsText,
+  companionsText,
+  followUpSentences,
+  frequencyText,
+  minutesText,
+  type ShownFinding,
+  testText,
+} from './sentences.ts'
 
 /** `command` has the words that start ordeal in the user's shell. */
 export type FindingPlace = { readonly number: number; readonly command: string; readonly picture: Content }
 
 export function findingCard(
-  finding: ExplorationFinding,
+  finding: ShownFinding,
   exploration: ExplorationResult,
   { number, command, picture }: FindingPlace,
 ): Markup {
@@ -41,7 +49,7 @@ export function findingCard(
   return html`<div class="finding" id="finding-${number}">${body}</div>`
 }
 
-function rowsOf(finding: ExplorationFinding, exploration: ExplorationResult): Content {
+function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content {
   const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known } = finding
   const { smallest } = followUp ?? {}
   const settings = smallest?.settings ?? example.test.settings
@@ -55,8 +63,8 @@ function rowsOf(finding: ExplorationFinding, exploration: ExplorationResult): Co
     ['Listed as known', known],
     ['How often', often],
     ['Found by', html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion}`],
-    ['Repeated', `It ${followUp ? '' : 'was '}${followUpText(followUp)}. ${smallest?.needed ?? ''}`],
-    ['Settings', settings.length > 0 && settings.map((each) => html`<code>${each}</code> `)],
+    ['Repeated', followUpSentences(followUp)],
+    ['Settings', settings.length > 0 && settings.map((each) => html`${tag('setting', each)} `)],
   ]
   return all.map(([term, description]) => description && definition(term, description))
 }

@@ -1,10 +1,5 @@
 /** Renders the analysis of an exploration: its findings, the worst first, and then what was tested and what never happened. */
-import {
-  drawsIn,
-  type ExplorationFinding,
-  type ExplorationResult,
-  type RunCounts,
-} from '../../../harness/core/results/exploration.ts'
+import { drawsIn, type ExplorationResult, folderOf, type RunCounts } from '../../../harness/core/results/exploration.ts'
 import type { CellResult, SuiteResult } from '../../../harness/core/results/suite-result.ts'
 import { asSentence, count, counted, dateText } from '../../format.ts'
 import { bulletList, card, cardFrame, details, keyFigure, note, scrollable } from '../../html/blocks.ts'
@@ -19,12 +14,12 @@ import { linked, TONE } from '../run-table.ts'
 import { findingCard } from './finding-card.ts'
 import {
   explorationHeadline,
-  folderOf,
   followUpText,
   frequencyText,
   groupsOf,
   minutesText,
   neverReachedSentences,
+  type ShownFinding,
   untestedSentences,
 } from './sentences.ts'
 
@@ -37,7 +32,7 @@ const ANALYSIS_STYLE = constantMarkup(`
 .finding-head code, .finding .cause code, .contents td { overflow-wrap: anywhere; } .finding .replay, .finding > details { margin-top: 10px; }
 .finding summary { min-height: 24px; } .finding pre { max-height: 26em; overflow: auto; } .draft code { white-space: pre-wrap; }
 .banner h2, .card h3.part { font-size: 15px; margin: 14px 0 4px; } :is(.banner, #never) ul { padding-left: 20px; }
-.contents { margin-top: 14px; } .contents table { width: 100%; } .contents :is(td, tbody th) { white-space: normal; }
+.contents { margin-top: 14px; } .contents table { width: 100%; } .contents :is(td:not(.number), tbody th) { white-space: normal; }
 .tested { display: grid; grid-template-columns: repeat(auto-fit, minmax(250px, 1fr)); gap: 8px 32px; align-items: start; }
 .tested table { width: 100%; } .tested tbody th { font-weight: 400; white-space: normal; overflow-wrap: anywhere; }
 `)
@@ -57,14 +52,14 @@ export function analysisPage(
   const exploration = cell.exploration as ExplorationResult
   const { counting, unspecified, ofObservation } = groupsOf(exploration)
   const numbered = [...counting, ...unspecified, ...ofObservation]
-  const cards = (findings: readonly ExplorationFinding[]): Content =>
+  const cards = (findings: readonly ShownFinding[]): Content =>
     findings.map((finding) => {
       const [number, folder] = [numbered.indexOf(finding) + 1, folderOf(finding)]
       const picture =
         finding.kind === 'anomaly' ? pictureIfKept({ folder, kind: finding.name }, number, filesOf) : undefined
       return findingCard(finding, exploration, { number, command, picture })
     })
-  const apart = (id: string, title: string, why: string, findings: readonly ExplorationFinding[]): Content =>
+  const apart = (id: string, title: string, why: string, findings: readonly ShownFinding[]): Content =>
     findings.length > 0 && card(id, title, [note(why), html`<div class="apart">${cards(findings)}</div>`])
   return htmlDocument({
     title: explorationHeadline(exploration),
@@ -79,7 +74,7 @@ export function analysisPage(
       card('never', 'What never happened', neverHappened(exploration)),
     ),
     footer:
-      'Runs are grouped by their symptom, so two bugs with one symptom are one finding. No finding does not mean that there is no bug. ' +
+      'Runs are grouped by their symptom, so two bugs with one symptom are one finding. The search avoids tests that would show an old finding, which lowers its count. ' +
       'Relative paths begin in the folder of this page, and result.json lists every run.',
     script: SCRIPT,
   })
@@ -89,7 +84,7 @@ const UNSPECIFIED =
   'These break no promise that ordeal knows of, so they fail nothing. With --fail-on-unspecified they do.'
 const OF_OBSERVATION = 'Ordeal calls this code only to observe the cluster, so these crashes fail nothing.'
 
-function banner(result: SuiteResult, cell: CellResult, findings: readonly ExplorationFinding[]): Markup {
+function banner(result: SuiteResult, cell: CellResult, findings: readonly ShownFinding[]): Markup {
   const exploration = cell.exploration as ExplorationResult
   const status = result.cells.length === 1 ? result.status : cell.status
   const { seconds, concluded, stopped } = exploration
@@ -124,9 +119,9 @@ function banner(result: SuiteResult, cell: CellResult, findings: readonly Explor
 
 function contentsColumns(
   exploration: ExplorationResult,
-  findings: readonly ExplorationFinding[],
-): readonly Column<ExplorationFinding>[] {
-  const numberOf = (finding: ExplorationFinding): number => findings.indexOf(finding) + 1
+  findings: readonly ShownFinding[],
+): readonly Column<ShownFinding>[] {
+  const numberOf = (finding: ShownFinding): number => findings.indexOf(finding) + 1
   return [
     {
       head: 'Finding',

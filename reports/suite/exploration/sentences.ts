@@ -11,16 +11,26 @@ import {
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
 
+/** `companions` are the lesser findings that came in exactly the same runs. */
+export type ShownFinding = ExplorationFinding & { readonly companions: readonly ExplorationFinding[] }
+
 /** The findings in the groups in which they are shown. Only the first can fail an exploration. */
 export type FindingGroups = {
-  readonly [group in 'counting' | 'unspecified' | 'ofObservation']: readonly ExplorationFinding[]
+  readonly [group in 'counting' | 'unspecified' | 'ofObservation']: readonly ShownFinding[]
 }
 
 export function groupsOf(exploration: ExplorationResult): FindingGroups {
-  const groups = Object.groupBy(exploration.findings, (finding) =>
-    counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified',
+  const groupOf = (finding: ExplorationFinding): keyof FindingGroups =>
+    counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified'
+  // Symptoms that came several times, and never apart, are shown as one finding. A crash has a name of its own, so it stays apart.
+  const keyOf = (each: ExplorationFinding): string =>
+    each.kind === 'crash' || each.seeds.length < 2
+      ? each.name
+      : [each.seeds, each.isFailing, each.known, groupOf(each)].join()
+  const shown = [...Map.groupBy(exploration.findings, keyOf).values()].flatMap(([worst, ...companions]) =>
+    worst ? { ...worst, companions } : [],
   )
-  return { counting: [], unspecified: [], ofObservation: [], ...groups }
+  return { counting: [], unspecified: [], ofObservation: [], ...Object.groupBy(shown, groupOf) }
 }
 
 /** Returns a text such as '2 findings in 41 runs of rabbitmq 4.2.5'. */
@@ -38,7 +48,7 @@ export function drawText({ test, findings, doubt, followedUp }: DrawRecord): str
   const followUp = findings.find(({ name }) => name === followedUp)?.followUp
   if (followUp !== undefined) return `${followedUp}: ${followUpText(followUp)}`
   const names = findings.map(({ name, unspecified }) => (unspecified === undefined ? name : `${name} (unspecified)`))
-  const open = doubt === undefined ? [] : [`no conclusion (${doubt.code})`]
+  const open = doubt === undefined ? [] : [`undecided (${doubt.code})`]
   return `${test.workload} under ${test.faults.join(', ') || 'no fault'}: ${[...names, ...open].join(', ') || 'valid'}`
 }
 
@@ -59,12 +69,17 @@ export function followUpText(followUp: FollowUp | undefined): string {
   if (error !== undefined) return `could not be repeated: ${error.split('\n')[0]}`
   if (smallest === undefined)
     return tries === 0
-      ? 'the time was too short to repeat it'
+      ? 'could not be repeated in the time that was left'
       : `did not come again in ${counted(tries, 'try', 'tries')}`
   const { faults, steps, runs } = smallest
   const plan = faults === 0 ? 'without any fault' : `with ${counted(faults, 'fault')}`
   const named = faults > 0 && faults <= 2 ? ` (${steps.join('; ')})` : ''
   return `came again ${plan}${named} in ${runs.hits} of ${counted(runs.tries, 'try', 'tries')}`
+}
+
+/** Says in whole sentences what the follow-up has shown. */
+export function followUpSentences(followUp: FollowUp | undefined): string {
+  return followUp?.smallest?.needed ?? `It ${followUp ? '' : 'was '}${followUpText(followUp)}.`
 }
 
 export function bugsText({ bugs }: ExplorationFinding): string | undefined {
@@ -73,7 +88,7 @@ export function bugsText({ bugs }: ExplorationFinding): string | undefined {
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
 }
 
-export function companionsText({ companions }: ExplorationFinding): string | undefined {
+export function companionsText({ companions }: ShownFinding): string | undefined {
   const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
   return others.length === 0 ? undefined : `The same runs, and no others, also showed this: ${others.join(' ')}`
 }
@@ -115,9 +130,4 @@ export function inconclusiveText(exploration: ExplorationResult): string | undef
 
 export function minutesText(seconds: number): string {
   return seconds < 100 ? `${Math.round(seconds)} s` : `${count(Math.round(seconds / 60))} min`
-}
-
-/** Returns the folder from which the finding repeats best: that of its smallest plan, or else that of its example. */
-export function folderOf({ example: { folder }, followUp }: ExplorationFinding): string | undefined {
-  return folder !== undefined && followUp?.smallest ? `${folder}/${followUp.smallest.folder}` : folder
 }

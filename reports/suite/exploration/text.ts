@@ -1,19 +1,20 @@
 /** Renders the analysis of an exploration for a terminal. */
 import { quoted } from '../../../harness/core/replay-command.ts'
-import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
+import { type ExplorationFinding, type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
 import type { Status } from '../../../harness/core/results/suite-result.ts'
 import { wrapped } from '../../format.ts'
 import { visibleLine } from '../../visible.ts'
 import { STATUS_SYMBOL } from '../rows.ts'
 import {
   bugsText,
+  companionsText,
   explorationHeadline,
-  folderOf,
   followUpText,
   frequencyText,
   groupsOf,
   inconclusiveText,
   neverReachedSentences,
+  type ShownFinding,
   untestedSentences,
 } from './sentences.ts'
 
@@ -26,11 +27,15 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
   const { counting, unspecified, ofObservation } = groupsOf(exploration)
   const inShort = (finding: ExplorationFinding): string =>
     `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}. ${finding.unspecified ?? ''}`
+  const commonest = exploration.inconclusive[0]?.sentence.split('\n')[0]
   const lines = [
     ...counting.flatMap((finding, i) => findingLines(finding, i + 1, exploration, out)),
     ...labelled('unspecified', unspecified.map(inShort)),
     ...labelled('harmless', ofObservation.map(inShort)),
-    ...labelled('no conclusion', [inconclusiveText(exploration) ?? []].flat()),
+    ...labelled(
+      'no conclusion',
+      [inconclusiveText(exploration), commonest && `For example: ${commonest}`].flatMap((each) => each ?? []),
+    ),
     ...labelled('never reached', neverReachedSentences(exploration)),
     ...labelled('untested', untestedSentences(exploration)),
     `${'analysis'.padEnd(LABEL_WIDTH)}${out}${page}`,
@@ -39,7 +44,7 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
 }
 
 function findingLines(
-  finding: ExplorationFinding,
+  finding: ShownFinding,
   number: number,
   exploration: ExplorationResult,
   out: string,
@@ -49,7 +54,9 @@ function findingLines(
   const sentences = [
     headline,
     `${name}: ${frequencyText(finding, exploration)}; ${followUpText(followUp)}`,
-    ...[unspecified, bugsText(finding), known && `It is listed as known: ${known}`].flatMap((text) => text ?? []),
+    ...[companionsText(finding), unspecified, bugsText(finding), known && `It is listed as known: ${known}`].flatMap(
+      (text) => text ?? [],
+    ),
   ]
   const command = folder === undefined ? finding.example.command : `ordeal run ${quoted(out + folder)}`
   const lines = [...sentences.flatMap((text) => wrapped(text, WIDTH - NUMBER_WIDTH)), command]
