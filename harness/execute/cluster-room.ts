@@ -8,20 +8,24 @@ const SHARE_MAX = 0.7
 
 export class ClusterRoom {
   readonly #load: Pick<LoadWatch, 'look'>
+  readonly #roomFor: (prefix: string) => Promise<number>
   /** How many clusters fit by the engine's cores, memory and subnets. It is 1 until the first cluster has been weighed. */
   #fitting = 1
   #isWeighed = false
 
-  constructor(load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS)) {
+  constructor(
+    load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS),
+    roomFor: (prefix: string) => Promise<number> = roomInEngine,
+  ) {
     this.#load = load
+    this.#roomFor = roomFor
   }
 
   /** `prefix` begins the name of a cluster that has just started. */
   async weigh(prefix: string): Promise<void> {
     if (this.#isWeighed) return
     this.#isWeighed = true
-    const { roomFor } = await import('../runtime/docker/room.ts')
-    this.#fitting = await roomFor(prefix).catch(() => 1)
+    this.#fitting = await this.#roomFor(prefix).catch(() => 1)
   }
 
   /** Other work on the machine counts as a cost of the clusters, so a busy machine gets no further one. */
@@ -29,4 +33,8 @@ export class ClusterRoom {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
     return running < this.#fitting && (share / clusters) * (running + 1) <= SHARE_MAX
   }
+}
+
+async function roomInEngine(prefix: string): Promise<number> {
+  return (await import('../runtime/docker/room.ts')).roomFor(prefix)
 }

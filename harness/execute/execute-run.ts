@@ -159,11 +159,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 4. Make the record.
   const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const record = makeRecord(
-    { ...findings, versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() },
-    history,
-  )
-  return withQuotedLogs({ record, history, directory })
+  const all = { ...findings, versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() }
+  return withQuotedLogs({ record: makeRecord(all, history), history, directory })
 }
 
 type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>

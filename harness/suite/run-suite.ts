@@ -261,17 +261,16 @@ async function runTurn(
       const next = hasHistory(begun) ? { recorded: relative(directory, begun) } : { repeat }
       return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
     }
-    return {
-      attempt: {
-        cell,
-        seed,
-        error: errorForReport(error),
-        mayRetry: mayRetry(error),
-        ...(mayHideViolation(error) && { mayHideViolation: true }),
-        ...(exploration && { seconds: seconds() }),
-      },
-      ending: mayRetry(error) ? 'environment error' : 'other error',
-    }
+    const attempt = { cell, seed, ...entryOfError(error), ...(exploration && { seconds: seconds() }) }
+    return { attempt, ending: mayRetry(error) ? 'environment error' : 'other error' }
+  }
+}
+
+function entryOfError(error: unknown): Omit<Extract<JournalEntry, { readonly error: string }>, 'cell' | 'seed'> {
+  return {
+    error: errorForReport(error),
+    mayRetry: mayRetry(error),
+    ...(mayHideViolation(error) && { mayHideViolation: true }),
   }
 }
 

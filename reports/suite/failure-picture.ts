@@ -49,7 +49,7 @@ export function pictureIfKept(
   }
 }
 
-export function failurePicture({ record, history }: KeptFiles, { kind, number, report }: PicturePlace): Markup {
+function failurePicture({ record, history }: KeptFiles, { kind, number, report }: PicturePlace): Markup {
   if ('facts' in record)
     return joined(
       stepper(record, { id: `steps-${number}`, label: `Steps of failure ${number}`, page: report, history }),

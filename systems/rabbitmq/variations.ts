@@ -13,7 +13,6 @@ export const explore: Variations = {
     'queue.x-stream-max-segment-size-bytes': [20_000, 200_000],
   },
   events: {
-    'a queue wrote a snapshot': /queue '.*ra_log: snapshot .*written/,
     'a replica received a snapshot': /queue '.*receiving snapshot chunk/,
     'a write-ahead log was flushed to segments': /segment_writer in 'quorum_queues': completed flush/,
     'a replica refused an append': /queue '.*: (term mismatch|follower did not have entry)/,

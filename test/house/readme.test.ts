@@ -15,6 +15,7 @@ describe('the commands of the README', () => {
       'nothing',
       'guarantees',
       'git',
+      'hour',
       'reader',
       'kv',
       'shop',

@@ -12,6 +12,7 @@ export const README = pages().find(({ path }) => path === 'README.md')
  * - `project`, `tarball`, `git`: It makes the project, or installs ordeal in one of the two ways.
  * - `nothing`: It needs only the installed package.
  * - `time`: It needs no more than that, but takes too long for a test, so only the acceptance cases run it.
+ * - `hour`: It explores a real cluster for an hour. A test of etcd runs one seed of it.
  * - `guarantees`, `kv`, `shop`: It belongs to that example on containers.
  */
 const RULES = [
@@ -26,6 +27,7 @@ const RULES = [
   { pattern: /^cp -R node_modules\/ordeal\/\S+ \.$/, needs: 'nothing' },
   { pattern: /^npx ordeal (init$|suite suite\.yaml$|new |run --system raft-kv )/, needs: 'nothing' },
   { pattern: /^npx ordeal bugs$/, needs: 'time' },
+  { pattern: /^npx ordeal explore --system etcd .* --budget 1h$/, needs: 'hour', exit: 1 },
   // The search is meant to find its bug, and the shrunk case still has it.
   { pattern: /^npx ordeal explore --bug /, needs: 'nothing', exit: 1 },
   { pattern: /^npx ordeal shrink runs\/latest$/, needs: 'nothing' },

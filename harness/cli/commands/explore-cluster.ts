@@ -9,13 +9,11 @@ import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
 import { RUNS_MAX } from '../../suite/seeds.ts'
 import { shardOf } from '../../suite/shard.ts'
 import { planSuite, type ReadyCell } from '../../suite/suite-plan.ts'
-import type { KubernetesOptions } from '../kubernetes/on-kubernetes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { printMessage } from '../terminal/output.ts'
-import { suite } from './suite.ts'
+import { type SuiteOptions, suite } from './suite.ts'
 
-export type ClusterOptions = TypedOptions &
-  Omit<KubernetesOptions, 'retries' | 'time' | 'env'> & { readonly on?: string }
+export type ClusterExploreOptions = TypedOptions & Omit<SuiteOptions, 'retries'>
 
 const BUDGET = '1h'
 const JOBS_MAX = 8
@@ -23,7 +21,8 @@ const JOBS_MAX = 8
 const COMMAND = 'ordeal explore'
 const OF_SIMULATOR = ['bug', 'standard', 'untilFailure', 'keep', 'expect']
 
-export async function exploreCluster(typed: ClusterOptions): Promise<number> {
+/** If `elsewhere` is given, it runs the suite on other machines. */
+export async function exploreCluster(typed: ClusterExploreOptions, elsewhere?: typeof suite): Promise<number> {
   const unfit = OF_SIMULATOR.find((name) => name in typed)
   if (unfit !== undefined)
     throw new UsageError(
@@ -40,8 +39,7 @@ export async function exploreCluster(typed: ClusterOptions): Promise<number> {
   const options = { ...rest, definition, retries: '2', ...(budget !== undefined && { budget }) }
   const [cell] = (await planSuite(COMMAND, options)).cells as [ReadyCell]
   const out = typed.out === 'runs' ? join('runs', `explore-${cell.system.name}`) : typed.out
-  if (typed.on !== undefined)
-    return (await import('../kubernetes/on-kubernetes.ts')).onKubernetes(COMMAND, { ...options, out })
+  if (elsewhere !== undefined) return elsewhere(COMMAND, { ...options, out })
   // A suite would only count this error, whereas the user should hear at once that the machine lacks something.
   await interruptible(cell.getImages, () => 'nothing was started')
   if (budget !== undefined)
@@ -63,7 +61,7 @@ function cellOf(typed: TypedOptions): object {
 }
 
 /** Here `--seeds` is a count, as it is in the simulator. */
-function rangeOf(seeds: string, typed: ClusterOptions): string {
+function rangeOf(seeds: string, typed: ClusterExploreOptions): string {
   // All shards must list the same seeds.
   const { firstSeed = shardOf(typed.shard, process.env).total > 1 ? '0' : undefined } = typed
   const length = integer('seeds', seeds, 1, RUNS_MAX)

@@ -25,6 +25,7 @@ import { loadNamed, systemAmong } from '../../plugins/plugins-of-options.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
 import { print } from '../terminal/output.ts'
+import type { suite } from './suite.ts'
 
 export type ExploreOptions = {
   readonly system?: string
@@ -53,8 +54,8 @@ const SEEDS_MAX = 100_000_000
 const WORKERS_MAX = 256
 
 /** Prints the tally of the seeds that have run, even if a signal or an error ends the campaign early. */
-export async function explore(options: ExploreOptions): Promise<number> {
-  if (await isReal(options)) return (await import('./explore-cluster.ts')).exploreCluster(options)
+export async function explore(options: ExploreOptions, elsewhere?: typeof suite): Promise<number> {
+  if (await isReal(options)) return (await import('./explore-cluster.ts')).exploreCluster(options, elsewhere)
   const campaign = await campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
   if (expected?.verdict === 'unknown' && expected.anomaly !== undefined)

@@ -50,7 +50,10 @@ export function addExplore(program: Command, ended: Ended): void {
     .option('--until-failure', 'stop at the first seed that is not valid')
     .option('--keep', 'also keep the first ten valid runs')
     .addOption(flag('expect', 'exit 0 only if: valid, unknown, invalid[:ANOMALY]'))
-    .action(async (options) => ended(await (await import('../commands/explore.ts')).explore(options)))
+    .action(async (options) => {
+      const elsewhere = 'on' in options ? (await import('../kubernetes/on-kubernetes.ts')).onKubernetes : undefined
+      ended(await (await import('../commands/explore.ts')).explore(options, elsewhere))
+    })
   addClusterOptions(command)
   shortenHelp(command, COMMON)
 }

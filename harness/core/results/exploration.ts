@@ -47,7 +47,6 @@ const smallestSchema = v.object({
 /** What came of repeating and shrinking a finding. */
 const followUpSchema = v.object({
   tries: whole,
-  seconds: v.number(),
   smallest: v.exactOptional(smallestSchema),
   /** The error that kept the tries from being made. */
   error: v.exactOptional(v.string()),
@@ -100,7 +99,6 @@ export const drawSchema = v.object({
 
 export type ExplorationScope = v.InferOutput<typeof scopeSchema>
 export type DrawnTest = v.InferOutput<typeof testSchema>
-export type SmallestPlan = v.InferOutput<typeof smallestSchema>
 export type FollowUp = v.InferOutput<typeof followUpSchema>
 export type Occurrence = v.InferOutput<typeof occurrenceSchema>
 export type DrawRecord = v.InferOutput<typeof drawSchema>

@@ -19,16 +19,14 @@ import { occurrencesIn } from './occurrences.ts'
 const FRESH_TRIES = 2
 const SHRUNK_FOLDER = 'shrunk'
 
-export type Following = { readonly folder: string; readonly budgetMs: number; readonly system: System }
+type FollowedRun = { readonly folder: string; readonly budgetMs: number; readonly system: System }
 
 /** Returns the finding with its follow-up. If a small run shows it, that run describes it from now on. It rejects only if it is aborted. */
 export async function followedUp(
   finding: Occurrence,
-  { folder, budgetMs, system }: Following,
+  { folder, budgetMs, system }: FollowedRun,
   observer: Observer,
 ): Promise<Occurrence> {
-  const beganMs = performance.now()
-  const seconds = (): number => Math.round(performance.now() - beganMs) / 1000
   const out = join(folder, SHRUNK_FOLDER)
   try {
     // This process has just made the run from the user's own options.
@@ -45,13 +43,13 @@ export async function followedUp(
       ...rest,
       rows,
       ...(isOpen && { unspecified }),
-      followUp: { tries: shrunk.tries, seconds: seconds(), smallest },
+      followUp: { tries: shrunk.tries, smallest },
     }
   } catch (error) {
     observer.signal?.throwIfAborted()
     const isMiss = error instanceof UsageError && error.code === 'NOT_REPRODUCED'
     const outcome = isMiss ? { tries: Number(error.facts['tries']) } : { tries: 0, error: errorForReport(error) }
-    return { ...finding, followUp: { ...outcome, seconds: seconds() } }
+    return { ...finding, followUp: outcome }
   } finally {
     // Tools that upload a folder follow its links.
     for (const link of globSync(['latest', '*/latest'], { cwd: out })) rmSync(join(out, link), { force: true })

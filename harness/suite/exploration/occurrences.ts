@@ -26,6 +26,7 @@ import { isUnpromised } from '../../scenario/exploration/promised-faults.ts'
 import { failureOfRun } from '../judged-run.ts'
 
 type Judged = Pick<FinishedRun, 'record' | 'history'>
+type EarlierFault = { readonly type: string; readonly mayExcuse: boolean }
 type Symptom = Omit<Occurrence, 'bugs' | 'unspecified' | 'faultsBefore'>
 
 /** The ways in which a system fails to come back, the worst first. */
@@ -161,24 +162,29 @@ function ofCrash(crash: Crash, fatal: readonly Doubt[], record: RunRecord): Symp
   }
 }
 
-/** Returns the types of the faults that had begun when the finding was complete. */
-function faultsBefore({ name, kind }: Symptom, { record, history }: Judged): readonly string[] {
-  const { toNs } =
+/** Returns the faults that had begun when the finding was complete. */
+function faultsBefore({ name, kind }: Symptom, { record, history }: Judged): readonly EarlierFault[] {
+  const period =
     kind === 'failure' ? periodOfDoubt(record, { code: name }) : periodOf(record, history, { name, kind, checker: '' })
-  return faultsUntil(record, toNs).map(({ summary }) => summary.type)
+  // A server must not crash or exit because of what happens to a peer, whatever that is.
+  const own = kind === 'crash' || name === EXIT ? period.nodes : undefined
+  return faultsUntil(record, period.toNs).map(({ summary: { type, nodes } }) => ({
+    type,
+    mayExcuse: own === undefined || nodes.some((node) => own.includes(node)),
+  }))
 }
 
 /** An unspecified fault that came before the finding may have caused it. Only a run without that fault can rule this out. */
 function whyUnspecified(
   { name }: Symptom,
-  before: readonly string[],
+  before: readonly EarlierFault[],
   record: RunRecord,
   system: System,
 ): string | undefined {
   const rows = record.declared?.promises ?? []
   const open = rows.find(({ promised, explains }) => promised === 'unspecified' && explains?.anomalies?.includes(name))
   if (open !== undefined) return `${system.name} does not say whether this holds: “${open.guarantee}”.`
-  const faults = [...new Set(before)].filter((type) =>
+  const faults = [...new Set(before.filter(({ mayExcuse }) => mayExcuse).map(({ type }) => type))].filter((type) =>
     isUnpromised(familyIn(record, type) ?? { type }, { rows, all: system.promises }),
   )
   if (faults.length === 0) return undefined

@@ -6,14 +6,14 @@ import { bugsText, companionsText, followUpSentences, frequencyText, type ShownF
 export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
   const { headline, rows, evidence, example, followUp, unspecified } = finding
   const sentences = [...rows.map(({ text }) => text), companionsText(finding), unspecified, bugsText(finding)]
-  const frequency = `A random search showed it in ${frequencyText(finding, exploration)}, and avoided similar tests after the first. ${followUpSentences(followUp)}`
+  const frequency = `A random search showed it in ${frequencyText(finding, exploration)}, while it steered away from what it had found.`
   return `${[
     `# ${plain(example.subject)}: ${plain(headline)}`,
     '## What happened',
     ...sentences.flatMap((text) => (text ? plain(text) : [])),
     ...(evidence === '' ? [] : [verbatim(evidence)]),
     '## How to reproduce it',
-    plain(frequency),
+    plain(`${frequency} ${followUpSentences(followUp)}`),
     ...stepsOf(finding),
   ].join('\n\n')}\n`
 }

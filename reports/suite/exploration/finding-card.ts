@@ -19,7 +19,7 @@ import {
 } from './sentences.ts'
 
 /** `command` has the words that start ordeal in the user's shell. */
-export type FindingPlace = { readonly number: number; readonly command: string; readonly picture: Content }
+type FindingPlace = { readonly number: number; readonly command: string; readonly picture: Content }
 
 export function findingCard(
   finding: ShownFinding,

@@ -74,7 +74,8 @@ export function analysisPage(
       card('never', 'What never happened', neverHappened(exploration)),
     ),
     footer:
-      'Runs are grouped by their symptom, so two bugs with one symptom are one finding. The search avoids tests that would show an old finding, which lowers its count. ' +
+      'Runs are grouped by their symptom, so two bugs with one symptom are one finding. ' +
+      'The search avoids tests that would show an old finding, which lowers its count. ' +
       'Relative paths begin in the folder of this page, and result.json lists every run.',
     script: SCRIPT,
   })

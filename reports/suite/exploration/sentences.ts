@@ -93,10 +93,10 @@ export function companionsText({ companions }: ShownFinding): string | undefined
   return others.length === 0 ? undefined : `The same runs, and no others, also showed this: ${others.join(' ')}`
 }
 
-export type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }
+type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }
 
 /** Returns what the exploration could have reached, but no run with a conclusion did. */
-export function neverReached({ events, faults, workloads, tested }: ExplorationResult): NeverReached {
+function neverReached({ events, faults, workloads, tested }: ExplorationResult): NeverReached {
   const missing = (all: readonly string[], seen: RunCounts) => all.filter((each) => !Object.hasOwn(seen, each))
   return {
     events: missing(events, tested.events),

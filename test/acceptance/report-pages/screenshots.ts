@@ -1,6 +1,6 @@
 /**
  * `npm run screenshots [NAME...]` makes the pictures in docs/images from fresh runs, which stay in runs/screenshots. It needs Chromium,
- * and the pictures `guarantees` and `rollback` need a container engine.
+ * and the pictures `analysis`, `guarantees` and `rollback` need a container engine. The first of these takes an hour.
  */
 import assert from 'node:assert/strict'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -42,6 +42,12 @@ const PICTURES = {
   },
   outage: { command: DEAF, until: '.served' },
   suite: { command: 'suite suite.yaml', status: 1, page: 'suite/index.html', until: '#failures' },
+  analysis: {
+    command: 'explore --system etcd --version 3.6.0 --power-loss --budget 1h',
+    status: 1,
+    page: 'explore-etcd/index.html',
+    until: '#finding-1',
+  },
   guarantees: {
     command:
       'guarantees leader-crash-after-commit:small confirmed-message-survives:packets acknowledged-record-survives:packets --system etcd,rabbitmq,kafka',

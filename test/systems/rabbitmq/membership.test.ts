@@ -7,15 +7,15 @@ import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
 
 const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name, address: name }))
 
-function rig(queue = 'k0') {
+function rig() {
   const state = { silent: '', members: { n1: 'voter', n2: 'voter', n3: 'voter' }, calls: [] }
-  const result = { exitCode: 0, stdout: 'rabbit@n1\n', stderr: '' }
+  const result = { exitCode: 0, stdout: '{ok, rabbit@n1}', stderr: '' }
   const answer = async (address: string, value: unknown) => {
     if (address === state.silent) throw new Error('no answer')
     return value
   }
   const api = {
-    queues: (address) => answer(address, [{ name: 'ordeal-probe-n1' }, { name: 'amq.gen-1' }, { name: queue }]),
+    queues: (address) => answer(address, [{ name: 'ordeal-probe-n1' }, { name: 'amq.gen-1' }, { name: 'k0' }]),
     members: (address) =>
       answer(
         address,
@@ -73,19 +73,19 @@ describe('a transfer of the leadership', () => {
   it('runs on the new leader, and names the old one', async () => {
     const { state, cluster } = rig()
     expect(await cluster.transferLeadership('n2')).toBe('n1')
-    expect(state.calls).toEqual([expect.stringMatching(/^n2: .*'%2F_k0'.*ra:transfer_leadership/s)])
+    expect(state.calls).toEqual([expect.stringMatching(/^n2: .*ra:transfer_leadership/s)])
   })
 
   it('fails with the answer of the node if that does not lead afterwards', async () => {
     const { result, cluster } = rig()
-    Object.assign(result, { exitCode: 70, stdout: '', stderr: 'Error:\n{:badmatch, :already_leader}' })
+    Object.assign(result, { stdout: '{ok, already_leader}' })
     await expect(cluster.transferLeadership('n1')).rejects.toThrow(/n1 did not take over.*already_leader/)
   })
 
-  it('refuses a queue whose name would change the Erlang expression', async () => {
-    const { state, cluster } = rig("a'b")
-    await expect(cluster.transferLeadership('n2')).rejects.toThrow(/name/)
-    expect(state.calls).toEqual([])
+  it('does not wait for the management API, which another fault may have silenced', async () => {
+    const { state, cluster } = rig()
+    state.silent = 'n1'
+    expect(await cluster.transferLeadership('n2')).toBe('n1')
   })
 })
 

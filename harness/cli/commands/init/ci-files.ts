@@ -16,20 +16,20 @@ export function ciFiles(
   needsEngine: boolean,
 ): Record<string, string> {
   const managed = (text: string): string => text.replaceAll(NPM.install, install).replaceAll(NPM.exec, exec)
-  const workflow = (example: string): string =>
-    templateAt(`docs/examples/ci/${example}`, (text) => managed(githubIn(folder, text)))
+  const workflow = (example: string): string => templateAt(example, (text) => managed(githubIn(folder, text)))
   // Only real clusters have a nightly exploration.
   if (provider === 'github')
     return {
-      [`${top}.github/workflows/ordeal.yml`]: workflow('github.yml'),
-      ...(needsEngine && { [`${top}.github/workflows/ordeal-explore.yml`]: workflow('github-explore.yml') }),
+      [`${top}.github/workflows/ordeal.yml`]: workflow('docs/examples/ci/github.yml'),
+      ...(needsEngine && {
+        [`${top}.github/workflows/ordeal-explore.yml`]: workflow('docs/examples/ci/github-explore.yml'),
+      }),
     }
   // GitHub's runners have an engine and compose, whereas GitLab starts an engine as a service, which needs a privileged runner.
   const engine = /^( +#.*\n)* +(services:|DOCKER_\w+:|- apt-get ).*\n/gm
-  const jobs = ['gitlab.yml', ...(needsEngine ? ['gitlab-explore.yml'] : [])].map((example) =>
-    templateAt(`docs/examples/ci/${example}`, (text) =>
-      managed(gitlabIn(folder, needsEngine ? text : text.replace(engine, ''))),
-    ),
+  const jobs = ['docs/examples/ci/gitlab.yml', ...(needsEngine ? ['docs/examples/ci/gitlab-explore.yml'] : [])].map(
+    (example) =>
+      templateAt(example, (text) => managed(gitlabIn(folder, needsEngine ? text : text.replace(engine, '')))),
   )
   return {
     [`${top}${GITLAB_JOBS}`]: jobs.join('\n'),

@@ -103,7 +103,8 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
     hint:
       'x-ordeal takes `ready`, which is a shell command or a port, `once: true` for a job that exits, ' +
       '`needed` and `application`, which are true or false, ' +
-      '`logs` with the lists `fail` and `ignore` of texts or /PATTERNS/, `explore` as in docs/reference/exploring.md, and the list `without` for ordeal/eventbridge.',
+      '`logs` with the lists `fail` and `ignore` of texts or /PATTERNS/, ' +
+      '`explore` as in docs/reference/exploring.md, and the list `without` for ordeal/eventbridge.',
   })
 }
 

@@ -33,6 +33,14 @@ describe('the order of trials', () => {
     expect(round(book)).toEqual(trials)
   })
 
+  it('has one pass if it cuts the power, in which the moments of the system have no priority', () => {
+    const moments = [{ trigger: { on: 'log', pattern: 'ping' } }]
+    expect(round(bookOf(['ping 1', 'ping 2', 'won 1'], { cutsPower: true, moments }))).toEqual([
+      'kill won',
+      'kill ping',
+    ])
+  })
+
   it('at last kills a node just after its hold, at the lines where it had still acknowledged writes', () => {
     const trials = round(bookOf(['won', 'saved 1', 'saved 2']), (line) => ({ line, hasServed: line === 'saved' }))
     expect(trials).toEqual(['hold won', 'hold saved', 'kill won', 'kill saved', 'hold, then kill saved'])

@@ -179,6 +179,8 @@ describe('a report', () => {
     ['io', crasher('{write_failure,[{k0,{{badmatch,{error,enospc}},[{segment,write,2,[]}]}}]}')],
     ['io', trace('java.lang.InternalError: a fault occurred in an unsafe memory access operation')],
     ['io', crasher('bad generator {error,{premature_eof,"names.dets"}}')],
+    ['connection', crasher('no match of right hand side value noconnect')],
+    ['connection', crasher('{coordinator_unavailable,{resource,<<"/">>,queue,<<"k0">>}}')],
     ['shutdown', trace('ERROR stopped\njava.lang.InterruptedException')],
     ['shutdown', 'Traceback (most recent call last):\n  File "a.py", line 1, in <module>\nKeyboardInterrupt\n'],
     ['handled', `${trace('ERROR no\njava.util.concurrent.CompletionException')}Caused by: store.NotLeaderException\n`],

@@ -8,14 +8,20 @@ import { clustersThatFit, roomFor } from '../../../../harness/runtime/docker/roo
 import { writeJunitOfEarlierTry } from '../../../../reports/write.ts'
 
 vi.mock('../../../../reports/write.ts', () => ({ writeJunitOfEarlierTry: vi.fn(() => []) }))
-const machine = vi.hoisted(() => ({ busyShare: 0 }))
+const machine = vi.hoisted(() => ({ busyShare: 0, load: 0 }))
 vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: vi.fn(async () => ({ image: 'id' })) }))
-vi.mock('../../../../harness/runtime/host/busy-share.ts', () => ({ watchBusyShare: () => () => machine.busyShare }))
+vi.mock('../../../../harness/runtime/host/busy-share.ts', () => ({
+  watchBusyShare: () => () => machine.busyShare,
+  LoadWatch: class {
+    look = () => ({ share: machine.load })
+  },
+}))
 vi.mock('../../../../harness/runtime/docker/room.ts', async (real) => ({ ...(await real()), roomFor: vi.fn() }))
 
 beforeEach(() => {
   vi.clearAllMocks()
   machine.busyShare = 0
+  machine.load = 0
 })
 
 const FORMS = prepareAttempts([], { system: 'etcd', by: 'outside' }, 1)
@@ -46,6 +52,15 @@ async function ran(forms, options, resultOf = () => HELD) {
   }
   return { attempts, ended }
 }
+
+it('starts no further cluster while the processors are busy, unless the user has given a number of jobs', async () => {
+  vi.mocked(roomFor).mockResolvedValue(5)
+  const most = async (options) =>
+    Math.max(...(await ran(FORMS.slice(0, 8), options)).attempts.map(({ atOnce }) => atOnce))
+  expect(await most({})).toBeGreaterThan(1)
+  machine.load = 0.95
+  expect([await most({}), await most({ jobs: 2 })]).toEqual([1, 2])
+})
 
 it('begins with the forms that catch most, and runs every form once', async () => {
   const { attempts } = await ran(FORMS, { jobs: 1 })

@@ -1,0 +1,182 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { defineSystem } from '../../../../harness/plugins/define-system.ts'
+import { drawTest } from '../../../../harness/scenario/exploration/draw-test.ts'
+import { scopeOf } from '../../../../harness/scenario/exploration/scope.ts'
+import { loadSearchSpace } from '../../../../harness/scenario/exploration/search-space.ts'
+import { loadRunPreparer } from '../../../../harness/scenario/prepare-run.ts'
+import { temporaryFolder } from '../../../support/ordeal-command.ts'
+
+const DISK_FAULTS = ['power', 'disk', 'full-disk', 'aimed:power', 'log-points:power']
+
+/** Eleven seeds pass once through all kinds of draw. */
+async function drawn(options, seeds = 11) {
+  const space = await loadSearchSpace(options)
+  const all = Array.from({ length: seeds }, (_, seed) => drawTest(space, seed))
+  const tests = all.map(({ test }) => test)
+  const [faults, settings] = ['faults', 'settings'].map((part) => [...new Set(tests.flatMap((test) => test[part]))])
+  return { all, tests, faults, settings, space }
+}
+
+const whyUntested = (space, what) => scopeOf(space).untested.find((each) => each.what.includes(what))?.why
+
+function own(fields) {
+  const client = () => ({ invoke() {}, close() {} })
+  const system = defineSystem({
+    name: 'mine',
+    image: 'mine',
+    port: 1,
+    client,
+    start: () => ({ data: ['/data'] }),
+    ...fields,
+  })
+  return { system: 'mine', ownSystems: [system] }
+}
+
+function fileWith(name, text) {
+  const path = join(temporaryFolder(), name)
+  writeFileSync(path, text)
+  return path
+}
+
+describe('the tests that an exploration draws', () => {
+  it.each(['etcd', 'rabbitmq', 'kafka'])('are all accepted as runs of %s', async (system) => {
+    const { all } = await drawn({ system, powerLoss: true })
+    for (const [seed, { options, test }] of all.entries()) {
+      const { scenario } = (await loadRunPreparer(options)).prepareOffline(seed)
+      expect(scenario).toMatchObject({
+        workload: test.workload,
+        nodes: test.nodes,
+        rate: test.rate,
+        timeMs: test.timeMs,
+      })
+      for (const [name, value] of test.settings.map((each) => each.split('=')))
+        expect(scenario.settings[name]).toBe(value)
+    }
+  })
+
+  it('depend on the seed alone, and have low thresholds and two to four families, or else a plan', async () => {
+    const [{ tests, faults }, again] = [await drawn({ system: 'etcd' }, 22), await drawn({ system: 'etcd' }, 3)]
+    expect(again.tests).toEqual(tests.slice(0, 3))
+    expect(new Set(tests.map(({ workload }) => workload)).size).toBeGreaterThan(3)
+    expect(faults).toEqual(expect.arrayContaining(['aimed', 'log-points', 'members', 'transfer', 'upgrade']))
+    for (const test of tests) {
+      expect(test.settings.join()).toMatch(/snapshots=(often|constantly)/)
+      expect(test.faults.length).toBeOneOf(/^(aimed|log-points)/.test(test.faults[0]) ? [1] : [2, 3, 4])
+      expect(test.upgradeTo).toBe(test.faults.includes('upgrade') ? '3.7.5' : undefined)
+    }
+  })
+
+  it('have disk faults and the rules of the disk only with the option, which the analysis otherwise names', async () => {
+    const [without, allowed] = [await drawn({ system: 'etcd' }), await drawn({ system: 'etcd', powerLoss: true })]
+    expect([
+      ...without.faults.filter((each) => DISK_FAULTS.includes(each)),
+      ...without.settings.filter((each) => /^file-system/.test(each)),
+    ]).toEqual([])
+    expect(whyUntested(without.space, 'power')).toContain('--power-loss')
+    expect(allowed.faults).toEqual(expect.arrayContaining(['power', 'aimed:power', 'log-points:power']))
+    expect(allowed.settings).toContain('file-system=posix')
+    expect(whyUntested(allowed.space, 'bit-flip')).toContain('never drawn')
+  })
+
+  it('cut the power of Kafka only if it flushes, and never that of a stream', async () => {
+    const kafka = await drawn({ system: 'kafka', powerLoss: true })
+    const cuts = kafka.tests.filter(({ faults }) => /power/.test(faults.join()))
+    expect(cuts.length).toBeGreaterThan(1)
+    for (const { settings } of cuts) expect(settings).toContain('flush=each-record')
+    const streams = await drawn({ system: 'rabbitmq', workload: 'log', powerLoss: true })
+    expect(streams.faults.join()).not.toContain('power')
+    expect(whyUntested(streams.space, 'power')).toContain('promises nothing')
+  })
+
+  it('have no plan that kills if the settings give up a guarantee under kills', async () => {
+    const { faults } = await drawn({ system: 'rabbitmq', set: ['queue-type=classic', 'messages=transient'] })
+    expect(faults.filter((each) => /aimed|log-points|kill|restart/.test(each))).toEqual([])
+    expect(faults.length).toBeGreaterThan(3)
+  })
+})
+
+describe('what the user gives to an exploration', () => {
+  it('is the same in every test', async () => {
+    const given = { workload: 'watch', nodes: '5', time: '45s', rate: '30', intensity: 'calm' }
+    const { all, settings } = await drawn({ system: 'etcd', ...given, set: ['server.snapshot-count=777'] })
+    for (const { options } of all) {
+      expect(options).toMatchObject(given)
+      expect(options.set).toContain('server.snapshot-count=777')
+      expect(options.beyondPromises).toBeUndefined()
+    }
+    expect(settings.join()).not.toContain('snapshots=')
+  })
+
+  it('may be a plan, which then decides the length', async () => {
+    const { all } = await drawn({ system: 'etcd', nemesis: 'careful-restarts' }, 3)
+    expect(all.map(({ options, test }) => [options.time, test.faults])).toEqual(
+      Array(3).fill([undefined, ['careful-restarts']]),
+    )
+  })
+
+  it('may be a risk, which no workload takes back', async () => {
+    const { settings } = await drawn({ system: 'kafka', workload: 'log', set: ['retries=on'] })
+    expect(settings).not.toContain('idempotent=on')
+  })
+
+  it('may be a file, which keeps its keys and its way of flushing', async () => {
+    const serverConfig = fileWith(
+      'server.properties',
+      'log.roll.hours=24\nmin.insync.replicas=2\ndefault.replication.factor=3\n',
+    )
+    const { settings, faults, space } = await drawn({ system: 'kafka', serverConfig, powerLoss: true }, 4)
+    expect(settings.join()).not.toMatch(/log\.roll|flush|checkpoints/)
+    expect(settings.join()).toContain('log.cleaner.backoff.ms')
+    expect(faults.join()).not.toContain('power')
+    expect(whyUntested(space, 'server.log.roll.ms=1000')).toContain('Your own configuration')
+  })
+
+  it('may be a file that states the version', async () => {
+    const queueConfig = fileWith(
+      'definitions.json',
+      '{"rabbit_version":"4.0.5","queues":[{"name":"q","vhost":"/","durable":true,"arguments":{"x-queue-type":"quorum"}}]}',
+    )
+    const { all, space } = await drawn({ system: 'rabbitmq', queueConfig }, 2)
+    expect([scopeOf(space).subject, all[1].options.version, space.upgradeTo]).toEqual([
+      'rabbitmq 4.0.5',
+      '4.0.5',
+      '4.2.5',
+    ])
+  })
+
+  it.each([
+    [{ system: 'etcd', set: ['snapshot=often'] }, /snapshot/],
+    [{ system: 'etcd', version: '3.5.16', upgradeTo: '3.7.5' }, /3\.7\.5/],
+    [{ system: 'raft-kv' }, /simulated/],
+  ])('is refused at once if it is wrong: %j', async (options, message) => {
+    await expect(loadSearchSpace(options)).rejects.toThrow(message)
+  })
+})
+
+describe("an exploration of the user's definition", () => {
+  it('works without a declaration, on the usual workload', async () => {
+    const { tests, faults, settings } = await drawn(own({}))
+    expect([new Set(tests.map(({ workload }) => workload)).size, settings]).toEqual([1, []])
+    expect(faults).toEqual(expect.arrayContaining(['aimed', 'log-points']))
+  })
+
+  it('draws what it declares, and names a setting that it cannot draw', async () => {
+    const options = { batch: { summary: 'size', values: ['1', '64'], default: '64' } }
+    const explore = { workloads: ['counter'], nodes: [5], thresholds: { batch: [1], bach: [1] } }
+    const { tests, space } = await drawn(own({ options, explore }), 3)
+    expect(tests).toMatchObject(Array(3).fill({ workload: 'counter', nodes: 5, settings: ['batch=1'] }))
+    expect(whyUntested(space, 'bach=1')).toMatch(/cannot be set.*bach/)
+  })
+
+  it('restarts no server that has no folder for its data, and says so', async () => {
+    const { faults, space } = await drawn({ ...own({ start: () => ({}) }), powerLoss: true })
+    expect(faults.filter((each) => /kill|restart|power|disk|graceful|aimed|log-points/.test(each))).toEqual([])
+    expect(whyUntested(space, 'kill')).toContain('`data`')
+  })
+
+  it('refuses a declaration of the wrong shape', () => {
+    expect(() => own({ explore: { thresholds: { batch: [] } } })).toThrow(/explore\.thresholds\.batch/)
+  })
+})

@@ -1,0 +1,129 @@
+import { describe, expect, it } from 'vitest'
+import { ClusterRoom } from '../../../../harness/execute/cluster-room.ts'
+import { ExplorationGuide } from '../../../../harness/suite/exploration/guide.ts'
+import { Scheduler } from '../../../../harness/suite/scheduler.ts'
+import { UNSHARDED } from '../../../../harness/suite/shard.ts'
+import { drawEntry, finding, SCOPE, TEST } from '../../../support/explorations.ts'
+
+const MINUTE = 60_000
+/** Odd seeds watch, and even ones write registers. */
+const testOf = (seed) => ({ ...TEST, workload: seed % 2 === 1 ? 'watch' : 'register' })
+
+/** Runs an exploration to its end. A draw takes a minute and has the findings of `findingsOf`, and a follow-up takes all its time. */
+function explored(budgetMs, findingsOf, { known, isPossible = () => true, fails = () => false } = {}) {
+  const guide = new ExplorationGuide({ scope: SCOPE, known, testOf, isPossible })
+  const scheduler = new Scheduler([{ leastMs: MINUTE, exploration: { guide } }], {
+    shard: UNSHARDED,
+    budgetMs,
+    retries: 2,
+    firstSeed: 0,
+  })
+  const [seeds, followUps] = [[], []]
+  let nowMs = 0
+  for (let turn = scheduler.next(0); turn !== undefined; turn = scheduler.next(nowMs)) {
+    const { seed, followUp, startMs } = turn
+    const hasFailed = !followUp && fails(startMs)
+    const ms = hasFailed ? 50 : (followUp?.budgetMs ?? MINUTE)
+    if (followUp) followUps.push({ ...followUp, startMs })
+    else seeds.push(seed)
+    const more = { test: testOf(seed), known, seconds: ms / 1000, ...(followUp && { followedUp: followUp.finding }) }
+    guide.note(
+      hasFailed ? { cell: 0, seed, error: 'no engine' } : drawEntry(seed, findingsOf(seed, seeds.indexOf(seed)), more),
+    )
+    nowMs = startMs + ms
+    scheduler.finish(turn, hasFailed ? 'environment error' : 'verdict', nowMs)
+  }
+  return { seeds, followUps, nowMs, followUpMs: followUps.reduce((sum, each) => sum + each.budgetMs, 0) }
+}
+
+describe('the follow-ups of an exploration', () => {
+  it('take each finding once, the worst first, and at most a third of the budget', () => {
+    const findings = [finding('c', { rank: 3 }), finding('a', { rank: 1 }), finding('b', { rank: 2 })]
+    const { followUps, followUpMs, nowMs } = explored(60 * MINUTE, (_, rank) => findings.slice(rank, rank + 1))
+    expect(followUps.map((each) => each.finding)).toEqual(['a', 'b', 'c'])
+    expect(followUpMs).toBeLessThanOrEqual(20 * MINUTE)
+    expect(nowMs).toBeLessThanOrEqual(60 * MINUTE)
+  })
+
+  it('stay within that third however many findings there are', () => {
+    const { followUps, followUpMs } = explored(60 * MINUTE, (seed) => [finding(`n${seed}`)])
+    expect(followUps.length).toBeGreaterThanOrEqual(4)
+    expect(followUpMs).toBeLessThanOrEqual(20 * MINUTE)
+  })
+
+  it('begin early in a long night, so that Ctrl-C finds some of them done', () => {
+    const { followUps } = explored(480 * MINUTE, (_, rank) => (rank < 8 ? [finding(`n${rank}`)] : []))
+    expect(followUps).toHaveLength(8)
+    expect(followUps[0].startMs).toBeLessThanOrEqual(30 * MINUTE)
+  })
+
+  it('still come at the end of a short budget', () => {
+    expect(explored(9 * MINUTE, () => [finding('a')]).followUps).toHaveLength(1)
+  })
+
+  it('begin with the run that had the fewest faults before the finding', () => {
+    const { followUps } = explored(60 * MINUTE, (seed) =>
+      seed < 3 ? [finding('a', { faultsBefore: seed === 1 ? 0 : 5 })] : [],
+    )
+    expect(followUps.map(({ run }) => run.seed)).toEqual([1])
+  })
+
+  it('leave out known findings and crashes of observation', () => {
+    const findings = [finding('a'), finding('crash-b', { isOfObservation: true })]
+    expect(explored(60 * MINUTE, () => findings, { known: { a: 'a link' } }).followUps).toEqual([])
+  })
+})
+
+describe('the seeds of an exploration', () => {
+  const watching = (seeds) => seeds.filter((seed) => seed % 2 === 1).length / seeds.length
+
+  it('are taken in order while nothing is found', () => {
+    expect(explored(5.5 * MINUTE, () => []).seeds).toEqual([0, 1, 2, 3, 4])
+  })
+
+  it('mostly avoid a workload that always shows the same finding, but never wholly', () => {
+    const { seeds } = explored(300 * MINUTE, (seed) => (seed % 2 === 1 ? [finding('a')] : []))
+    expect(watching(seeds)).toBeGreaterThan(0.1)
+    expect(watching(seeds)).toBeLessThan(0.3)
+  })
+
+  it('hardly avoid a workload for a rare finding', () => {
+    expect(watching(explored(300 * MINUTE, (seed) => (seed === 41 ? [finding('a')] : [])).seeds)).toBeGreaterThan(0.45)
+  })
+
+  it('leave out what the machine cannot run, even at the start', () => {
+    expect(explored(3.5 * MINUTE, () => [], { isPossible: ({ workload }) => workload === 'watch' }).seeds).toEqual([
+      1, 3, 5,
+    ])
+  })
+
+  it('continue after two minutes of errors, but end early if no run ever worked', () => {
+    const outage = explored(60 * MINUTE, () => [], { fails: (ms) => ms >= 5 * MINUTE && ms < 7 * MINUTE })
+    expect(outage.nowMs).toBeGreaterThan(55 * MINUTE)
+    expect(explored(60 * MINUTE, () => [], { fails: () => true }).seeds).toEqual([0, 1, 2, 3])
+  })
+})
+
+describe('a further cluster', () => {
+  it.each([
+    ['starts if one more of the same cost leaves room', { share: 0.3, clusters: 1 }, 1, true],
+    ['does not start on a busy machine', { share: 0.5, clusters: 1 }, 1, false],
+    ['replaces one of two that left room', { share: 0.6, clusters: 2 }, 1, true],
+    ['does not start beyond what fits into the engine', { share: 0.1, clusters: 3 }, 3, false],
+    ['does not start before the load is known', undefined, 1, false],
+  ])('%s', async (_, load, running, hasRoom) => {
+    const room = new ClusterRoom({ look: () => load }, async () => 3)
+    expect(room.hasRoom(running)).toBe(false)
+    await room.weigh('prefix')
+    expect(room.hasRoom(running)).toBe(hasRoom)
+  })
+
+  it('waits in the scheduler until there is room, but the first never waits', () => {
+    let isFree = false
+    const options = { shard: UNSHARDED, budgetMs: MINUTE, retries: 0, firstSeed: 0, jobs: 4, hasRoom: () => isFree }
+    const scheduler = new Scheduler([{ leastMs: 1 }], options)
+    expect([scheduler.next(0)?.seed, scheduler.next(0)]).toEqual([0, undefined])
+    isFree = true
+    expect(scheduler.next(0)?.seed).toBe(1)
+  })
+})

@@ -1,0 +1,182 @@
+import { describe, expect, it } from 'vitest'
+import { declaredBy } from '../../../../harness/contracts/declared-by.ts'
+import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
+import { eventsIn } from '../../../../harness/suite/exploration/seen-events.ts'
+import { etcd } from '../../../../systems/etcd/system.ts'
+import { rabbitmq } from '../../../../systems/rabbitmq/system.ts'
+import { killOf, losingRun } from '../../../support/losing-run.ts'
+import { folderWithLogs } from '../../../support/server-logs.ts'
+
+const S = 1e9
+const NAME = 'crash-panic-in-apply-abcdef'
+const DOWN = { code: 'not-recovered', sentence: 'n1 did not come back' }
+const EXITED = { code: 'unexpected-exit', sentence: 'n1 exited, and no fault explains that' }
+
+const faultOf = (type, seconds) => ({ ...killOf('n1', 1000 * seconds, 1000 * seconds + 2000), type })
+const crashAt = (seconds, more) => ({
+  found: [
+    {
+      name: NAME,
+      error: 'panic',
+      frames: ['apply'],
+      counts: { n1: 1 },
+      first: { node: 'n1', timeNs: seconds * S, lineNumber: 7, lines: ['panic: boom'] },
+      ...more,
+    },
+  ],
+})
+const exitsAt = (...times) => times.map((seconds) => ({ node: 'n1', timeNs: seconds * S }))
+const doubting = (...doubts) => ({
+  verdict: 'unknown',
+  results: [{ checker: 'servers', verdict: 'unknown', anomalies: [], stats: {}, doubts }],
+})
+const violating = (...names) => ({
+  verdict: 'invalid',
+  results: [
+    {
+      checker: 'watch',
+      verdict: 'invalid',
+      stats: {},
+      anomalies: names.map((name) => ({ name, sentence: `It was ${name}.`, ops: [] })),
+    },
+  ],
+})
+
+function found(changes, scenario = {}, system = etcd) {
+  const { record, history } = losingRun([])
+  const tested = { ...record.scenario, settings: { fsync: 'on', reads: 'linearizable' }, ...scenario }
+  const base = { ...record, scenario: tested, declared: declaredBy({ system }, tested), verdict: 'valid', results: [] }
+  return occurrencesIn({ history, record: { ...base, ...changes } }, system)
+}
+const namesIn = (...run) => found(...run).map(({ name }) => name)
+
+describe('the findings of one run', () => {
+  it('are none in a valid run, or in one that only tested too little', () => {
+    expect([namesIn({}), namesIn(doubting({ code: 'fault-missing', sentence: 'no kill came' }))]).toEqual([[], []])
+  })
+
+  it('are its anomalies, the way in which it stayed down, and its crashes, the worst first', () => {
+    const { results } = losingRun().record
+    const stuck = doubting(
+      { code: 'replica-behind', sentence: 'n3 lags' },
+      { code: 'needed-restart', sentence: 'n2 hung' },
+    )
+    const all = found({ verdict: 'invalid', results: [...stuck.results, ...results], crashes: crashAt(5) })
+    expect(all.map(({ name }) => name)).toEqual(['lost-element', 'needed-restart', NAME])
+    expect(all).toMatchObject([
+      { group: 'any-loss' },
+      { rows: [{ text: 'n2 hung.' }, { text: 'n3 lags.' }] },
+      { evidence: 'nodes/n1/server.log:7:\npanic: boom' },
+    ])
+  })
+
+  it('include a lesser anomaly and a loss behind a worse one, but not what comes with a loss', () => {
+    expect(namesIn(violating('event-before-start', 'missing-event'))).toEqual(['missing-event', 'event-before-start'])
+    expect(namesIn(violating('missed', 'unexpected'))).toEqual(['unexpected', 'missed'])
+    expect(namesIn(violating('stale-read', 'states-differ', 'lost-write'))).toEqual(['lost-write'])
+  })
+
+  it('are one if a crash ended its server, which then stayed down', () => {
+    const [only, ...others] = found({ ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: exitsAt(14.2) })
+    expect([only.name, only.headline, only.rows.length, others]).toEqual([
+      NAME,
+      'A server crashed and exited: panic in apply',
+      3,
+      [],
+    ])
+    expect(only.rank).toBeLessThan(found({ crashes: crashAt(14) })[0].rank)
+  })
+
+  it.each([
+    ['came after the exit', crashAt(20), exitsAt(14)],
+    ['came long before the exit', crashAt(1), exitsAt(14)],
+    ['came once, and the server exited twice', crashAt(14), exitsAt(14.2, 40)],
+    ['is one of observation', crashAt(14, { isOfObservation: true }), exitsAt(14.2)],
+  ])('stay apart if the crash %s', (_, crashes, exits) => {
+    expect(namesIn({ ...doubting(EXITED, DOWN), crashes, exits })).toEqual([DOWN.code, EXITED.code, NAME])
+  })
+
+  it('do not include a silent system if ordeal itself stood still', () => {
+    expect(namesIn(doubting(DOWN, { code: 'busy-machine', sentence: 'ordeal stood still' }))).toEqual([])
+  })
+
+  it('include a cluster that stood still during a sweep', () => {
+    const stalled = {
+      ...doubting({ code: 'plan-not-followed', sentence: 'no write for 90 s' }),
+      faults: [faultOf('kill', 3)],
+    }
+    expect([
+      namesIn({ ...stalled, logPoints: { ended: 'stuck' } }),
+      namesIn({ ...stalled, logPoints: { ended: 'run' } }),
+    ]).toEqual([[DOWN.code], []])
+  })
+})
+
+describe('a finding is unspecified', () => {
+  const whyOf = (changes, ...rest) => found(changes, ...rest)[0].unspecified
+
+  it('after a fault that no promise covers, but not before it, or after a promised one', () => {
+    const after = (type, seconds) => whyOf({ crashes: crashAt(10), faults: [faultOf(type, seconds)] })
+    expect(after('full-disk', 5)).toBe('The promises of etcd do not cover full-disk, which came before it.')
+    expect(after('wipe', 5)).toContain('wipe')
+    expect([after('full-disk', 15), after('power', 5), after('hold', 5)]).toEqual([undefined, undefined, undefined])
+  })
+
+  it('if the system stayed down after such a fault, although a server had exited earlier', () => {
+    expect(
+      whyOf({ ...doubting(DOWN), exits: [{ ...exitsAt(5)[0], excuse: 'membership' }], faults: [faultOf('disk', 20)] }),
+    ).toContain('disk')
+  })
+
+  it('after such a fault of another node only if it is more than a crash or an exit', () => {
+    const faults = [{ ...faultOf('disk', 5), nodes: ['n2'] }]
+    expect(whyOf({ faults, crashes: crashAt(10) })).toBeUndefined()
+    expect(whyOf({ faults, ...doubting(EXITED), exits: exitsAt(10) })).toBeUndefined()
+    expect(whyOf({ faults, ...doubting(DOWN) })).toContain('disk')
+  })
+
+  it('if its guarantee is', () => {
+    expect(whyOf(violating('lease-ended-early'))).toContain('does not say whether this holds')
+  })
+
+  it("by Raft's promises, if the system declares none", () => {
+    const after = (type) => whyOf({ crashes: crashAt(10), faults: [faultOf(type, 5)] }, {}, { ...etcd, promises: [] })
+    expect([after('power'), after('wall-jump'), after('disk')]).toEqual([
+      undefined,
+      undefined,
+      expect.stringMatching(/^Raft's promises/),
+    ])
+  })
+})
+
+describe('a known bug is named', () => {
+  const bugsOf = (name, scenario) => found(violating(name), scenario)[0].bugs.join()
+
+  it('only for its symptom, on a version that has it', () => {
+    expect(bugsOf('event-before-start', { version: '3.5.16' })).toBe(
+      'a watch gets events from before its start (etcd-io/etcd#20221)',
+    )
+    expect(bugsOf('stale-progress', { version: '3.5.16' })).toBe('')
+    expect(bugsOf('event-before-start', { version: '3.7.3' })).toBe('')
+    expect(bugsOf('event-before-start', { version: '3.5.16', upgradeTo: '3.6.17' })).toBe('')
+  })
+
+  it('only if the run had the faults that it needs', () => {
+    expect(bugsOf('missing-event', { version: '3.5.16' })).toBe('')
+  })
+
+  it('by the name of its crash', () => {
+    const crashes = crashAt(1, { name: 'crash-cannot-extend-in-ra-range-extend-f66dda' })
+    expect(found({ crashes }, {}, rabbitmq)[0].bugs).toEqual([expect.stringContaining('write-ahead log')])
+  })
+})
+
+it('finds the events of a run in the log of any node, and in its record', () => {
+  const { record } = losingRun([])
+  const directory = folderWithLogs({ n2: [[1, 'applying snapshot 7']] })
+  const run = { directory, record: { ...record, effort: { failovers: 0, restarts: 1 } } }
+  expect(eventsIn(run, { installed: /applying snapshot \d/, compacted: 'compaction' })).toEqual([
+    'installed',
+    'a killed server started again',
+  ])
+})
