@@ -47,7 +47,7 @@ export type ExploreOptions = {
 
 const OF_CAMPAIGNS = [
   ...['system', 'plugin', 'set', 'bug', 'workload', 'standard', 'nodes', 'seeds', 'firstSeed', 'jobs'],
-  ...['untilFailure', 'keep', 'expect', 'out', 'json'],
+  ...['workers', 'untilFailure', 'keep', 'expect', 'out', 'json'],
 ]
 const SEEDS_DEFAULT = '1000'
 const SEEDS_MAX = 100_000_000

@@ -55,7 +55,7 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     })
     expect([exitCode, stdout], stderr).toEqual([1, expect.stringContaining('✗ 1 finding in 2 runs of store')])
     const [{ runs, exploration }] = JSON.parse(read('runs/explore-store/result.json')).cells
-    expect(new Set(runs.map(({ machine }) => machine)).size).toBe(2)
+    expect(runs.map(({ folder }) => folder.slice(0, 12))).toEqual(['shard-1-of-2', 'shard-2-of-2'])
     expect(read(`runs/explore-store/${exploration.findings[0].example.folder}/report.html`)).toMatch(NAME)
   })
 

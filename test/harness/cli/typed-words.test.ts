@@ -42,7 +42,7 @@ describe('a mistake gets its remedy', () => {
     ['run --nodes-file nodes', '--nodes 5 sets their number'],
     ['run --bug leader-local-read', 'write --set bug=leader-local-read\n'],
     ['guarantees --workers 3', 'Write --jobs 3'],
-    ['explore --nemesis kill', 'Only these commands have it: run, elections, bisect\n'],
+    ['guarantees --nemesis kill', 'Only these commands have it: run, explore, elections, bisect\n'],
     ['explore txn-kv', 'write --system txn-kv\n'],
     ['analyze', 'npx ordeal check runs/latest\n'],
     [

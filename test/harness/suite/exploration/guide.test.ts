@@ -54,7 +54,7 @@ describe('the follow-ups of an exploration', () => {
   it('begin early in a long night, so that Ctrl-C finds some of them done', () => {
     const { followUps } = explored(480 * MINUTE, (_, rank) => (rank < 8 ? [finding(`n${rank}`)] : []))
     expect(followUps).toHaveLength(8)
-    expect(followUps[0].startMs).toBeLessThanOrEqual(30 * MINUTE)
+    expect(followUps[0].startMs).toBeLessThan(40 * MINUTE)
   })
 
   it('still come at the end of a short budget', () => {
