@@ -11,7 +11,7 @@ it('a guarantee that a setting gives up explains a violation only in the workloa
 it("a stream's lack of a promise under power loss explains only a record that was lost when the power failed", () => {
   const tested = { system: 'rabbitmq', settings: { 'queue-type': 'stream', confirms: 'on' }, workload: 'log' }
   const offered = (anomaly, fault) => settingSentences(tested, { anomaly, faults: [fault], onAllNodes: [fault] })
-  expect(offered('lost-write', 'power')).toEqual([expect.stringContaining('lose power')])
+  expect(offered('lost-write', 'power')).toEqual([expect.stringContaining('loses power')])
   expect([offered('lost-write', 'kill'), offered('duplicate', 'power'), settingSentences(tested)]).toEqual([[], [], []])
 })
 

@@ -35,6 +35,11 @@ describe('--nemesis aimed', () => {
     expect(await stepsOn('--system', 'etcd')).not.toContain('snapshot"')
     expect(await stepsOn('--system', 'rabbitmq', '--workload', 'queue')).not.toContain('members ')
   })
+
+  it('also cuts the power of a real system as aimed:power', async () => {
+    const { stdout } = await run('aimed:power', '--system', 'etcd', '--time', '10m', '--dry-run')
+    expect(stdout).toMatch(/power /)
+  })
 })
 
 describe('the trigger `mark`', () => {

@@ -45,6 +45,17 @@ describe('ordeal init', () => {
     expect(yamlIn('suite.yaml')).toMatchObject({ failOnCrash: true, known })
   })
 
+  it('offers an exploration as the nightly job, if the system is a real one', async () => {
+    for (const service of ['github', 'gitlab']) await init('--system', 'etcd', '--ci', service)
+    const command = expect.stringContaining('ordeal suite explore.yaml')
+    const workflow = yamlIn('.github/workflows/ordeal-explore.yml')
+    expect(workflow.on).toHaveProperty('schedule')
+    expect(workflow.jobs.explore.steps).toContainEqual({ run: command })
+    expect(yamlIn(JOBS)['ordeal-explore'].script).toEqual([command])
+    expect(yamlIn('explore.yaml')).toMatchObject({ system: 'etcd', explore: true })
+    expect((await ordealHere(['suite', 'explore.yaml', '--list'])).exitCode).toBe(0)
+  })
+
   it('writes only a test of your own code with --test, in the syntax of Node 22', async () => {
     expect((await init('--test', 'kafka')).stdout).toContain('npm install --save-dev kafkajs vitest\n')
     expect(readdirSync('.')).toEqual(['kafka.test.mjs'])

@@ -23,6 +23,7 @@ describe('--nemesis log-points', () => {
   it.each([
     ['raft-kv', 'log-points', 'cannot hold the threads of raft-kv'],
     ['etcd', 'log-points,kill', 'runs alone'],
+    ['etcd', 'log-points:power,kill', 'runs alone'],
   ])('is refused on %s with %s', async (system, nemesis, why) => {
     expect(await dryRun(system, nemesis)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(why) })
   })

@@ -35,7 +35,7 @@ class ToyStore {
     else if (action === 'release') this.#trap = undefined
     else if (action === 'hold') this.#note('hold')
     else if (action === 'free') this.#caught = undefined
-    else if (action === 'kill' || action === 'drop') this.#takeOut(nodes)
+    else if (['kill', 'power', 'drop'].includes(action)) this.#takeOut(nodes, action)
     else for (const node of [...this.#out]) this.#bringBack(node, action)
   }
 
@@ -47,8 +47,8 @@ class ToyStore {
     if (fault === 'hold') setTimeout(() => entry.beside.push(...this.#out), 100)
   }
 
-  #takeOut(nodes) {
-    if (this.#caught !== undefined) this.#note('kill')
+  #takeOut(nodes, action) {
+    if (this.#caught !== undefined) this.#note(action === 'power' ? action : 'kill')
     this.#caught = undefined
     for (const node of nodes) this.#out.add(node)
     if (this.atLines.length >= this.#options.sticksAfterLines) this.leader = undefined
@@ -82,7 +82,7 @@ class ToyStore {
   }
 }
 
-async function swept({ timeMs, hasLeader = true, isViolated, ...options } = {}) {
+async function swept({ timeMs, hasLeader = true, isViolated, cutsPower, ...options } = {}) {
   vi.useFakeTimers({ now: 0 })
   try {
     const store = new ToyStore(options)
@@ -102,7 +102,8 @@ async function swept({ timeMs, hasLeader = true, isViolated, ...options } = {}) 
       family,
       isViolated: () => isViolated?.(store),
     })
-    runner.start([sweepPlan({ paceMs: 1_000, moments: [], families: ['kill', 'partition'].map(family) })], [])
+    const setting = { paceMs: 1_000, moments: [], families: ['kill', 'partition'].map(family) }
+    runner.start([sweepPlan(setting, cutsPower)], [])
     while (Date.now() * 1e6 < runner.endNs && errors.length === 0) {
       for (const node of NODES.filter(store.serves))
         for (const type of ['invoke', 'ok'])
@@ -136,6 +137,14 @@ describe('--nemesis log-points', () => {
     expect(order).toEqual(['hold won the election', 'hold voted in term', 'hold started up'])
     expect(atLines.slice(-3).map(({ did }) => did.split(' ')[0])).toEqual(['kill', 'kill', 'kill'])
     expect(atLines.flatMap(({ beside }) => beside)).toEqual([])
+  })
+
+  it('cuts the power once at each kind and holds nothing, if it is log-points:power', async () => {
+    const { verdict, ended, cutsPower, atLines, plan } = await swept({ cutsPower: true })
+    expect([verdict, ended, cutsPower]).toEqual(['valid', 'complete', true])
+    const lines = ['started up', 'voted in term', 'won the election']
+    expect(atLines.map(({ did }) => did).sort()).toEqual(lines.map((line) => `power ${line}`))
+    expect(plan.match(/power: it/g)).toHaveLength(lines.length)
   })
 
   it('holds a line that comes only every ten seconds, and at last kills its node just after a hold', async () => {
