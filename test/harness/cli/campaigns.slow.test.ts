@@ -64,7 +64,7 @@ describe('ordeal explore', () => {
 
   it.each([
     ['an unknown bug', ['--bug', 'ack-on-leader'], 2, /UNKNOWN_BUG/],
-    ['a system in containers', ['--system', 'etcd'], 2, /NOT_SIMULATED/],
+    ['a planted bug on a real system', ['--system', 'etcd', '--bug', 'ack-on-leader'], 2, /is for simulated systems/],
     ['no seeds', ['--seeds', '0'], 2, /seeds/],
   ])('refuses %s', async (_what, args, code, message) => {
     const { exitCode, stderr } = await ordealHere(['explore', ...args])

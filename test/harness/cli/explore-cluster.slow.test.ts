@@ -59,12 +59,12 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     expect(read(`runs/explore-store/${exploration.findings[0].example.folder}/report.html`)).toMatch(NAME)
   })
 
-  it('is one cell of a suite, draws until the budget ends, and passes with a known finding', async () => {
+  it('is one cell of a suite, and passes with a known finding', async () => {
     const { cwd, call, read } = project()
-    const suite = { ...FIXED, known: { crash: 'a link' }, budget: '8s', include: [{ explore: true }, { seeds: [1] }] }
+    const suite = { ...FIXED, known: { crash: 'a link' }, include: [{ explore: true, seeds: [1, 2] }, { seeds: [1] }] }
     writeFileSync(join(cwd, 'suite.json'), JSON.stringify(suite))
     const { exitCode, stdout } = await call('suite', 'suite.json', '--out=out', '--jobs=2')
-    expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/1 finding in \d+ runs? of store, 1 of them known/)])
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('1 finding in 2 runs of store, 1 of them known')])
     expect([read('out/index.html').includes('analysis-1.html'), existsSync(join(cwd, 'out/analysis-1.html'))]).toEqual([
       true,
       true,
