@@ -55,6 +55,8 @@ export type Answer = {
   readonly statuses?: readonly NodeStatus[]
   /** The reason why the system is not ready. It is absent if the system is ready. */
   readonly failure?: string
+  /** The node that did not answer has crashed, and nothing will start it again. */
+  readonly hasCrashed?: true
   /** The result of waiting for availability. It is absent if the system cannot report which nodes are stuck. */
   readonly standing?: Standing
   /** The packet counts between the nodes. They are absent if the cluster cannot count packets. */
@@ -70,6 +72,8 @@ export type Standing = {
   readonly askedNs: number
   readonly nowNs: number
   readonly stuck: readonly StuckNode[]
+  /** The wait ended early, because this one of the stuck nodes has crashed. */
+  readonly crashed?: StuckNode
 }
 
 export type Task<Result = void> = Generator<Ask, Result, Answer>

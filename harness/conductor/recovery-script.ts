@@ -3,8 +3,8 @@
  * If that fails, it restarts the stuck nodes one at a time, each at most once, and waits again. Their data can then be
  * read, but the run does not pass.
  */
-import type { Liveness, RecoveryStep, StuckNode } from '../core/results/liveness.ts'
-import type { Task } from './ask.ts'
+import type { Liveness, RecoveryStep } from '../core/results/liveness.ts'
+import type { Standing, Task } from './ask.ts'
 
 /**
  * `failure` is the reason why the system did not recover. `liveness` is absent if the system cannot report stuck nodes.
@@ -19,12 +19,12 @@ export function* recoverySteps(givenMs?: number): Task<Recovered> {
   for (;;) {
     const { standing } = yield { ask: 'available', ...limit }
     if (standing === undefined) return yield* allAnswer(limit)
-    const { stuck, withinMs, askedNs, nowNs } = standing
+    const { stuck, crashed, withinMs, askedNs, nowNs } = standing
     healedNs ??= askedNs
     if (stuck.length === 0) return { liveness: { healedNs, withinMs, steps, backNs: nowNs } }
-    const next = stuck.find(({ node }) => steps.every((step) => step.node !== node))
-    if (next === undefined)
-      return { failure: failureText(stuck, steps, withinMs), liveness: { healedNs, withinMs, steps } }
+    // The others may only be waiting for a server that has crashed, and their restarts cannot bring it back.
+    const next = (crashed ? [crashed] : stuck).find(({ node }) => steps.every((step) => step.node !== node))
+    if (next === undefined) return { failure: failureText(standing, steps), liveness: { healedNs, withinMs, steps } }
     const nodes = [next.node]
     yield { ask: 'perform', step: { port: 'process', do: 'kill', nodes } }
     yield { ask: 'perform', step: { port: 'process', do: 'start', nodes } }
@@ -37,7 +37,8 @@ function* allAnswer(limit: { readonly withinMs?: number }): Task<Recovered> {
   return failure === undefined ? {} : { failure }
 }
 
-function failureText(stuck: readonly StuckNode[], steps: readonly RecoveryStep[], withinMs: number): string {
+function failureText({ stuck, crashed, withinMs }: Standing, steps: readonly RecoveryStep[]): string {
+  if (crashed !== undefined) return `${crashed.node} exited after ordeal had restarted it`
   const restarted = steps.map(({ node }) => node).join(', ')
   const were = steps.length === 1 ? 'was restarted' : 'were restarted one after another'
   const reasons = stuck.map(({ node, reason }) => `${node}: ${reason}`).join('; ')

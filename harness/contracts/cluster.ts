@@ -43,6 +43,8 @@ export interface AsyncCluster {
   ready(deadlineMs: number, limitMs?: number): Promise<void>
   /** Rejects unless this node answers one client call. If the method is absent, a plan waits for all nodes instead. */
   answers?(node: string): Promise<void>
+  /** Returns true if the node's server has exited by itself, and nothing will start it again. Waiting for it is then pointless. */
+  hasCrashed?(node: string): Promise<boolean>
   /** Rejects with the reason unless the node has caught up. It is absent if the system has no such test of its own. */
   inSync?(node: string): Promise<void>
   /** Describes the replicas of all logs or queues. It is absent if the system has only one log, or cannot tell. */

@@ -53,6 +53,8 @@ export type LineSweepParts = {
   isViolated(): boolean
 }
 
+type SilentNode = { readonly node: string; readonly hasCrashed: boolean }
+
 export class LineSweep {
   /** The target of each provoking fault, by its number in the history. */
   readonly provoking: Map<number, NodeChoice> = new Map()
@@ -280,14 +282,26 @@ export class LineSweep {
     const isLate = () => host.nowNs() - beganNs >= this.#recoveryLimitNs
     yield* this.#poll(() => isWritten() || isLate())
     const writtenNs = host.nowNs()
-    let failure = isWritten() ? undefined : 'no write was acknowledged'
-    for (const node of host.nodes)
-      while (failure === undefined && !isDone() && (yield { ask: 'answers', node }).failure !== undefined)
-        if (isLate()) failure = `${node} did not answer`
-        else yield* this.#poll(isDone, host.nowNs() + POLL_NS)
-    if (failure === undefined) yield* this.#poll(isDone, host.nowNs() + LINGER_NS)
-    else yield* this.#giveUp(failure, host.nowNs() - beganNs)
+    const waited = () => seconds(Math.floor((host.nowNs() - beganNs) / 1e9) * 1e9)
+    const lost = isWritten() ? yield* this.#firstSilent(isDone, isLate) : undefined
+    if (lost?.hasCrashed) this.#giveUp(`${lost.node} exited`)
+    else if (lost !== undefined) yield* this.#restartAll(`${lost.node} did not answer for ${waited()}`)
+    else if (!isWritten()) yield* this.#restartAll(`no write was acknowledged for ${waited()}`)
+    else yield* this.#poll(isDone, host.nowNs() + LINGER_NS)
     return writtenNs
+  }
+
+  /** Waits for each node's answer, and returns the first node that has crashed or is too late. */
+  *#firstSilent(isDone: () => boolean, isLate: () => boolean): Task<SilentNode | undefined> {
+    const { host } = this.#parts.stage
+    for (const node of host.nodes)
+      while (!isDone()) {
+        const { failure, hasCrashed = false } = yield { ask: 'answers', node }
+        if (failure === undefined) break
+        if (hasCrashed || isLate()) return { node, hasCrashed }
+        yield* this.#poll(isDone, host.nowNs() + POLL_NS)
+      }
+    return undefined
   }
 
   *#poll(holds: () => boolean, untilNs = Infinity): Task {
@@ -301,20 +315,29 @@ export class LineSweep {
   }
 
   /** A cluster that serves nothing also shows no loss. A restart often gets it going, and the run stays unknown at best. */
-  *#giveUp(failure: string, waitedNs: number): Task {
-    const { stage, sweep, isOpenEnded, isViolated } = this.#parts
-    const ofTrial = stage.faults.injected.slice(this.#faultsBeforeTrial)
-    const last = ofTrial.find(({ held }) => held !== undefined) ?? stage.faults.injected.at(-1)
+  *#restartAll(failure: string): Task {
+    this.#giveUp(failure)
+    if (this.#lastFault?.held !== undefined && this.#parts.sweep.mayKill)
+      yield* this.#step({ do: 'fault', family: 'kill', nodes: 'all', parameters: {}, forNs: 0 })
+  }
+
+  /** The fault of this trial at a line, or else the last of any kind. */
+  get #lastFault(): ActiveFault | undefined {
+    const { injected } = this.#parts.stage.faults
+    return injected.slice(this.#faultsBeforeTrial).find(({ held }) => held !== undefined) ?? injected.at(-1)
+  }
+
+  #giveUp(failure: string): void {
+    const { isOpenEnded, isViolated } = this.#parts
+    const last = this.#lastFault
     const line = last?.held && kindOfLine(last.held.line)
     const after =
       last && ` after the ${last.family.type} of ${listed(last.hit)}${line ? ` at the log line "${line.name}"` : ''}`
     this.#ended ??= isOpenEnded && isViolated() ? 'violation' : 'stuck'
     this.#doubt(
-      `${failure} for ${seconds(Math.floor(waitedNs / 1e9) * 1e9)}${after ?? ', before any fault'}`,
+      `${failure}${after ?? ', before any fault'}`,
       last === undefined ? 'Choose a workload that writes.' : "Look for the cause in the servers' logs.",
     )
-    if (line && sweep.mayKill)
-      yield* this.#step({ do: 'fault', family: 'kill', nodes: 'all', parameters: {}, forNs: 0 })
   }
 
   #doubtIfNothingHeld(): void {

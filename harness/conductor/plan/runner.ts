@@ -133,10 +133,12 @@ export class PlanRunner implements PlansBeside {
   /** The end of the main phase, in whole milliseconds. It is infinite while the run waits for a plan to end. */
   get endNs(): number {
     const { timeNs, untilPlansEnd, serviceSteps } = this.#setting
-    if (untilPlansEnd !== true) return timeNs
     // The test of a service waits for the service itself, and needs no fixed time for that.
     const settleNs = serviceSteps === undefined ? SETTLE_NS : 0
-    return Math.max(timeNs, Math.ceil(((this.#endedNs ?? Number.POSITIVE_INFINITY) + settleNs) / 1e6) * 1e6)
+    const settledNs = Math.ceil(((this.#endedNs ?? Number.POSITIVE_INFINITY) + settleNs) / 1e6) * 1e6
+    if (untilPlansEnd === true) return Math.max(timeNs, settledNs)
+    // A sweep ends before its time only if it can try nothing more.
+    return this.#sweep === undefined ? timeNs : Math.min(timeNs, settledNs)
   }
 
   /** Starts watching for the events that the fault plans wait for (found by a dry run), then starts all plans concurrently. */

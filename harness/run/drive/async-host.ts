@@ -24,6 +24,7 @@ export type AsyncHosting = {
     | 'watch'
     | 'traffic'
     | 'answers'
+    | 'hasCrashed'
     | 'inSync'
     | 'replicas'
     | 'status'
@@ -96,14 +97,15 @@ export class AsyncHost implements Host {
       case 'traffic':
         return cluster.traffic === undefined ? {} : { traffic: await cluster.traffic() }
       case 'answers':
+        return this.#answers(ask.node)
       case 'sync':
-        return this.#askNode(ask.ask, ask.node).catch(failed)
+        return this.#inSync(ask.node).catch(failed)
       case 'replicas':
         return cluster.replicas?.().then((replicas) => ({ replicas }), failed) ?? {}
-      case 'available':
-        return cluster.recovery === undefined
-          ? {}
-          : { standing: await awaitAvailable(cluster.recovery, this.nowNs, ask.withinMs) }
+      case 'available': {
+        const { recovery } = cluster
+        return recovery ? { standing: await awaitAvailable({ ...cluster, recovery }, this.nowNs, ask.withinMs) } : {}
+      }
       case 'ready':
       case 'election':
         return this.#ready(ask.ask === 'ready' ? ask.withinMs : undefined)
@@ -129,9 +131,18 @@ export class AsyncHost implements Host {
     }
   }
 
-  async #askNode(question: 'answers' | 'sync', node: string): Promise<Answer> {
+  async #answers(node: string): Promise<Answer> {
     const { cluster } = this.#hosting
-    if (question === 'answers') return (cluster.answers?.(node) ?? cluster.ready(READY_DEADLINE_MS)).then(() => ({}))
+    try {
+      await (cluster.answers?.(node) ?? cluster.ready(READY_DEADLINE_MS))
+      return {}
+    } catch (error) {
+      return { ...failed(error), ...((await cluster.hasCrashed?.(node)) && { hasCrashed: true }) }
+    }
+  }
+
+  async #inSync(node: string): Promise<Answer> {
+    const { cluster } = this.#hosting
     if (cluster.inSync !== undefined) return cluster.inSync(node).then(() => ({ isInSync: true }))
     return cluster.status === undefined ? {} : { statuses: await cluster.status() }
   }

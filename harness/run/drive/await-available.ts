@@ -1,9 +1,9 @@
 /**
  * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
- * get longer, since a restart would only throw their work away.
+ * get longer, since a restart would only throw their work away. A server that has crashed ends the wait at once.
  */
 import type { Standing } from '../../conductor/ask.ts'
-import type { RecoveryChecks } from '../../contracts/cluster.ts'
+import type { AsyncCluster, RecoveryChecks } from '../../contracts/cluster.ts'
 import { until } from '../../contracts/until.ts'
 
 const INTERVAL_MS = 250
@@ -18,7 +18,7 @@ const QUESTION_MS = 5_000
  * start of the run. `givenMs` is the user's limit, which is never extended.
  */
 export async function awaitAvailable(
-  recovery: RecoveryChecks,
+  { recovery, hasCrashed }: Pick<AsyncCluster, 'hasCrashed'> & { readonly recovery: RecoveryChecks },
   nowNs: () => number,
   givenMs?: number,
 ): Promise<Standing> {
@@ -29,8 +29,10 @@ export async function awaitAvailable(
   // Progress moves the deadline, so the condition has to test it.
   await until({ withinMs: Infinity, everyMs: INTERVAL_MS }, async () => {
     const stuck = await recovery.stuck(QUESTION_MS)
-    standing = { ...standing, nowNs: nowNs(), stuck }
-    if (stuck.length === 0) return true
+    const crashes = await Promise.all(stuck.map(({ node }) => hasCrashed?.(node)))
+    const crashed = stuck[crashes.indexOf(true)]
+    standing = { ...standing, nowNs: nowNs(), stuck, ...(crashed && { crashed }) }
+    if (stuck.length === 0 || crashed !== undefined) return true
     const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
     return !isProgressing && standing.nowNs - askedNs >= withinMs * 1e6
   })

@@ -37,7 +37,7 @@ import type { Lease } from './reaping/lease.ts'
 import { prefixOf, requireRunName } from './run-name.ts'
 import { findValues } from './search/find-values.ts'
 import { serverProbe } from './server-probe.ts'
-import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
+import { awaitStart, serverQuestions, withSignsOfRecovery } from './server-questions.ts'
 import { Site } from './site.ts'
 import type { SpareSite } from './spare-site.ts'
 import { systemQuestions } from './system-questions.ts'
@@ -153,7 +153,7 @@ export async function startCluster(
     const ready = await whenReady(system, options, created, cluster)
     const administered = await administrator.administer(ready, system, created, options.upgrade)
     parts.portsOnceReady = cluster.ports
-    return withPatience(administered, created.nodes)
+    return withSignsOfRecovery(administered, created.nodes)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error

@@ -44,13 +44,20 @@ export async function awaitStart(
   }
 }
 
-/** Extends the deadline for the cluster's final recovery for as long as the servers' logs show progress. */
-export function withPatience(cluster: AsyncCluster, nodes: readonly Server[]): AsyncCluster {
+/** Lets a wait for the cluster's recovery last while the servers' logs show progress, and end as soon as a server has crashed. */
+export function withSignsOfRecovery(cluster: AsyncCluster, nodes: readonly Server[]): AsyncCluster {
   const { recovery } = cluster
-  if (recovery === undefined) return cluster
   const lastLines = ({ name }: NodeAddress) => lastLogLines(nodeNamed(nodes, name).server, LOG_LINES)
-  const patience = () => patienceWith(nodes, { lastLines }, { deadlineMs: recovery.withinMs })
-  return { ...cluster, recovery: { ...recovery, patience } }
+  const patience = (deadlineMs: number) => patienceWith(nodes, { lastLines }, { deadlineMs })
+  return {
+    ...cluster,
+    // A container that is being replaced cannot be inspected.
+    hasCrashed: (name) =>
+      nodeNamed(nodes, name)
+        .server.inspect()
+        .then(hasCrashed, () => false),
+    ...(recovery && { recovery: { ...recovery, patience: () => patience(recovery.withinMs) } }),
+  }
 }
 
 /**
@@ -112,5 +119,5 @@ export async function deathOf(
 /** Returns true if the server has exited by itself, and the engine will not restart it. */
 function hasCrashed({ State, HostConfig }: Docker.ContainerInspectInfo): boolean {
   const isRestarted = !['', 'no'].includes(HostConfig.RestartPolicy?.Name ?? '')
-  return !isRestarted && !ENDED_BY_A_FAULT.includes(State.ExitCode)
+  return !State.Running && !isRestarted && !ENDED_BY_A_FAULT.includes(State.ExitCode)
 }

@@ -24,7 +24,9 @@ function recover(answers: readonly (readonly StuckNode[])[]) {
     const stuck = answers[rounds++] ?? []
     const askedNs = nowNs
     nowNs += stuck.length === 0 ? 1e9 : WITHIN_MS * 1e6
-    return { standing: { withinMs: WITHIN_MS, askedNs, nowNs, stuck } }
+    return {
+      standing: { withinMs: WITHIN_MS, askedNs, nowNs, stuck, crashed: stuck.find(({ reason }) => reason === 'down') },
+    }
   }
   const script = recoverySteps()
   let step = script.next({})
@@ -65,6 +67,13 @@ describe('recovery after the last fault is healed', () => {
       liveness: { steps: [{ node: 'n1' }, { node: 'n2' }] },
     })
     expect(ended.liveness).not.toHaveProperty('backNs')
+  })
+
+  it('restarts a crashed node first, and no other once it has crashed again', () => {
+    const stuck = [HANGS('n1'), { node: 'n2', reason: 'down' }]
+    const { asked, ended } = recover([stuck, stuck, stuck])
+    expect(asked).toEqual(['available', 'kill n2', 'start n2', 'available'])
+    expect(ended.failure).toBe('n2 exited after ordeal had restarted it')
   })
 
   it('waits for all nodes to answer if the runtime cannot report stuck nodes', () => {

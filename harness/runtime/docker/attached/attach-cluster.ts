@@ -26,7 +26,7 @@ import { CONTAINER_PORTS } from '../port-names.ts'
 import { requireRunName } from '../run-name.ts'
 import { findValues } from '../search/find-values.ts'
 import { serverProbe } from '../server-probe.ts'
-import { awaitStart, serverQuestions, withPatience } from '../server-questions.ts'
+import { awaitStart, serverQuestions, withSignsOfRecovery } from '../server-questions.ts'
 import { type AskedSystem, systemQuestions } from '../system-questions.ts'
 import { isClock } from '../wall-clock/wall-clock-port.ts'
 import { AttachedParts, type Owner, type Started } from './attached-parts.ts'
@@ -144,7 +144,7 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     await owner?.disks?.sync()
     const evidence =
       owner && asked.raftLog && discovery?.evidence(asked.raftLog, started.processes, owner.disks === undefined)
-    return withPatience({ ...cluster, ...evidence }, started.nodes)
+    return withSignsOfRecovery({ ...cluster, ...evidence }, started.nodes)
   } catch (error) {
     await discovery?.settled()
     await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.

@@ -29,6 +29,11 @@ class ToyStore {
   watch = (watched, notify) => this.#watches.push({ on: watched.on, notify }) > 0
   serves = (node) => this.leader !== undefined && !this.#out.has(node) && this.#stalled() !== node
 
+  hasCrashed = async (node) => node === 'n3' && this.atLines.length >= this.#options.crashesAfterLines
+  answers = async (node) => {
+    if (await this.hasCrashed(node)) throw new Error('connection refused')
+  }
+
   perform = async (step) => {
     const { do: action, nodes = [this.leader ?? 'n1'] } = step
     if (action === 'trap') this.#trap = step
@@ -87,7 +92,8 @@ async function swept({ timeMs, hasLeader = true, isViolated, cutsPower, ...optio
   try {
     const store = new ToyStore(options)
     const ports = { perform: store.perform, measure: async () => ({ holds: true, detail: null }) }
-    const cluster = { nodes: NODES, ports, watch: store.watch, ready: async () => {}, leader: async () => store.leader }
+    const { watch, answers, hasCrashed } = store
+    const cluster = { nodes: NODES, ports, watch, answers, hasCrashed, leader: async () => store.leader }
     const errors = []
     const ops = []
     const nowNs = () => Date.now() * 1e6
@@ -117,7 +123,15 @@ async function swept({ timeMs, hasLeader = true, isViolated, cutsPower, ...optio
     const { record, notChecked, provoking } = runner.sweep
     const plan = planText(writtenPlan(historyFrom(ops), { nemeses: [] }, { provoking, timeNs: nowNs() }))
     const faults = runner.faults.injected.map(({ family: { type }, hit }) => `${type} ${hit}`)
-    return { ...record, faults, plan, notChecked, atLines: store.atLines, ...runner.log.result() }
+    return {
+      ...record,
+      endMs: runner.endNs / 1e6,
+      faults,
+      plan,
+      notChecked,
+      atLines: store.atLines,
+      ...runner.log.result(),
+    }
   } finally {
     vi.useRealTimers()
   }
@@ -184,6 +198,13 @@ describe('--nemesis log-points', () => {
     const { verdict, reason, ended, faults } = await swept({ sticksAtHold: true })
     expect([verdict, ended, faults.at(-1)]).toEqual(['unknown', 'stuck', 'kill n1,n2,n3'])
     expect(reason).toMatch(/no write was acknowledged for 90 s after the hold of n. at the log line "won the election"/)
+  })
+
+  it('ends a timed run as soon as a server has crashed, and restarts no other', async () => {
+    const { reason, ended, faults, endMs, atLines } = await swept({ timeMs: 600_000, crashesAfterLines: 1 })
+    expect(reason).toMatch(/n3 exited after the hold of n. at the log line "won the election"/)
+    expect([ended, faults.at(-1)]).toEqual(['stuck', expect.stringContaining('hold')])
+    expect(endMs - atLines[0].atMs).toBeLessThan(20_000)
   })
 
   it('also names the hold, and restarts the cluster, if it stands still after the kill that follows a hold', async () => {
