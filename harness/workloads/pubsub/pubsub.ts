@@ -9,12 +9,10 @@ import { DONE, type Generator, type GeneratorEvent } from '../../contracts/gener
 import type { Workload } from '../../contracts/workload.ts'
 import type { Random } from '../../core/random.ts'
 import { concurrencyLimit } from '../../generator/concurrency-limit.ts'
-import { eachWorker } from '../../generator/each-worker.ts'
-import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
-import { drainUntilEmpty, hasDeliveries, heldMessages } from '../queue/drain-until-empty.ts'
+import { drainUntilEmpty, hasDeliveries, heldMessages, throughEachNode } from '../queue/drain-until-empty.ts'
 import { drawConsumption, TAKE_ONE } from '../queue/queue.ts'
 import { PUBSUB_SCHEMA } from './schema.ts'
 
@@ -62,11 +60,10 @@ export const pubsub: Workload = {
       ),
       source({ random, state: { event: 1, bound: FIRST.map(({ queue }) => queue) }, draw, observe }),
     ),
-  finalGenerator: () =>
-    clients(
-      eachWorker(
-        sequence(...queues(SUBSCRIPTIONS).map((queue) => onceBound(queue, FIRST, false, drainUntilEmpty(queue)))),
-      ),
+  finalGenerator: (context) =>
+    throughEachNode(
+      context,
+      sequence(...queues(SUBSCRIPTIONS).map((queue) => onceBound(queue, FIRST, false, drainUntilEmpty(queue)))),
     ),
   awaited: heldMessages,
   probes: (event) => [

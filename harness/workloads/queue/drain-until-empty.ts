@@ -1,13 +1,16 @@
 /**
  * A worker's final operations on a queue. It drains the queue until the broker reports twice in a row, with a pause in
- * between, that no message is ready or held by a consumer. A single report may be stale. Wrap it in `eachWorker`, so
- * that every node is asked.
+ * between, that no message is ready or held by a consumer. A single report may be stale. Wrap it in
+ * `throughEachNode`, so that every node is asked.
  *
  * It gives up after `TRIES` drains, and the checkers report any messages that are still missing.
  */
 
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
+import type { WorkloadContext } from '../../contracts/workload.ts'
 import type { Json } from '../../core/json.ts'
+import { eachWorker } from '../../generator/each-worker.ts'
+import { onWorkers } from '../../generator/route.ts'
 import { pending } from '../../generator/steps.ts'
 
 export const TRIES = 40
@@ -21,6 +24,15 @@ type Progress = {
   readonly notBeforeNs: number
   /** The worker whose drain is in progress. */
   readonly draining?: Worker
+}
+
+/**
+ * Lets one client of each node drain. If dozens of consumers miss their deadlines together, the broker requeues their messages for so long
+ * that the next ones miss theirs too. A simulated seed keeps its history, in which every client drains.
+ */
+export function throughEachNode({ concurrency, nodes, patienceNs }: WorkloadContext, drains: Generator): Generator {
+  const count = patienceNs === undefined ? concurrency : (nodes ?? concurrency)
+  return onWorkers((worker) => Number(worker) < count, eachWorker(drains))
 }
 
 export function drainUntilEmpty(key: string): Generator {

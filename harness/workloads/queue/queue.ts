@@ -1,7 +1,7 @@
 /**
  * The queue workload: clients publish unique messages to one queue. Occasionally a client consumes and acknowledges
- * messages for a while, and sometimes it crashes between a delivery and its acknowledgement. At the end, every client
- * drains the queue.
+ * messages for a while, and sometimes it crashes between a delivery and its acknowledgement. At the end, the queue is
+ * drained through every node.
  *
  * Clients consume slightly less than they publish, so faults always find stored messages to harm. It follows Jepsen's
  * queue workload and total-queue checker, but uses push consumers.
@@ -11,14 +11,12 @@ import type { Workload } from '../../contracts/workload.ts'
 import type { Json } from '../../core/json.ts'
 import type { Random } from '../../core/random.ts'
 import { concurrencyLimit } from '../../generator/concurrency-limit.ts'
-import { eachWorker } from '../../generator/each-worker.ts'
-import { clients } from '../../generator/route.ts'
 import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { untilOk } from '../../generator/until-ok.ts'
 import { nextMessages } from '../next-messages.ts'
 import { keyName } from '../numbered-keys.ts'
-import { drainUntilEmpty, hasDeliveries, heldMessages } from './drain-until-empty.ts'
+import { drainUntilEmpty, hasDeliveries, heldMessages, throughEachNode } from './drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './schema.ts'
 
 const QUEUE = keyName(0)
@@ -50,7 +48,7 @@ export const queue: Workload = {
     if (random.integer(1, requests) > 1) return undefined
     return drawConsumption(random, (inFlight * (requests - 1)) / (OPERATIONS_PER_CONSUME - 1))
   }),
-  finalGenerator: () => clients(eachWorker(drainUntilEmpty(QUEUE))),
+  finalGenerator: (context) => throughEachNode(context, drainUntilEmpty(QUEUE)),
   awaited: heldMessages,
   probes: (number) => [
     { f: 'publish', value: number, key: QUEUE },

@@ -95,4 +95,13 @@ describe('the final drain', () => {
     })
     expect(new Set(operations.map(({ worker }) => worker)).size).toBe(WORKERS.length)
   })
+
+  it('has only one client of each node on a real cluster', () => {
+    const context = { ...CONTEXT, nodes: 2, patienceNs: 60e9 }
+    const { operations } = simulate(queue.finalGenerator(context), {
+      workers: WORKERS,
+      outcome: () => drained([], 0, 0),
+    })
+    expect([...new Set(operations.map(({ worker }) => worker))]).toEqual([0, 1])
+  })
 })
