@@ -35,6 +35,8 @@ const LAST_ROUNDS_NS = 8e9
 const SAMPLE = { requests: 50, share: 1 / 15 }
 /** A round waits this long at most for a rare kind of request to reach every node. */
 const RARE_NS = 4e9
+/** If the system has not come back, its final reads end once they have only failed for this long. Nodes that do serve are still read. */
+const FUTILE_NS = 10e9
 
 export type ClosingParts = {
   /** The user's clients that a run keeps alive. They must show first that they work again. */
@@ -63,6 +65,8 @@ export class ClosingPhase {
   #stage: 'main' | 'waiting' | 'serving' | 'progressing' | 'catching up' | 'reading' | 'epilogue' = 'main'
   /** True once a request has succeeded since the final reads began. */
   #wasAnswered = false
+  /** The times of the first and the last failure since the last final read that succeeded. */
+  #failing: { readonly fromNs: number; readonly toNs: number } | undefined
   #ops = 0
   #served: ClosingRecord['served']
   #failure: Doubt | undefined
@@ -105,7 +109,12 @@ export class ClosingPhase {
     this.#wasAnswered ||= op.type === 'ok'
     this.#progress?.note(op, this.#partAt(op.time))
     if (this.#stage === 'main' || this.#recovery.round !== undefined) this.#recovery.note(op)
-    else if (this.#stage === 'reading') this.#reads.note(op, worker)
+    else if (this.#stage === 'reading') this.#noteRead(op, worker)
+  }
+
+  #noteRead(op: ClientOp, worker: number): void {
+    this.#reads.note(op, worker)
+    this.#failing = op.type === 'ok' ? undefined : { fromNs: this.#failing?.fromNs ?? op.time, toNs: op.time }
   }
 
   /** Says what the phase waits for, for the status line. */
@@ -149,7 +158,8 @@ export class ClosingPhase {
 
   *read(finalReads: Generator): Stages<number> {
     this.#stage = 'reading'
-    const readNs = yield finalReads
+    const mayHelp = () => this.#failing === undefined || this.#failing.toNs - this.#failing.fromNs < FUTILE_NS
+    const readNs = yield this.#parts.isNotReady() ? takeWhile(mayHelp, finalReads) : finalReads
     if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.patienceNs)
     return readNs
   }

@@ -48,7 +48,9 @@ const EVIDENCE_LENGTH = 4_000
 export function occurrencesIn(run: Judged, system: System): readonly Occurrence[] {
   const { record } = run
   const failures = failuresOf(record)
-  const crashes = crashesOf(record).map((crash) => ({ crash, fatal: failuresWith(crash, failures, record) }))
+  const crashes = crashesOf(record)
+    .filter((crash, _, all) => !all.some((earlier) => isPassedOn(earlier, crash)))
+    .map((crash) => ({ crash, fatal: failuresWith(crash, failures, record) }))
   const unexplained = failures.filter((failure) => !crashes.some(({ fatal }) => fatal.includes(failure)))
   // All failures but an exit are signs that the system did not come back.
   const alike = Map.groupBy(unexplained, ({ code }) => code === EXIT).values()
@@ -110,6 +112,13 @@ function failuresOf(record: RunRecord): readonly Doubt[] {
 function rankOf({ code }: Doubt): number {
   const codes = Object.keys(FAILURES)
   return RANKS.failure + (codes.includes(code) ? codes.indexOf(code) : codes.length)
+}
+
+/** In Erlang, an error also ends the linked processes and the application, and each of them reports it anew. */
+function isPassedOn({ error, first, isOfObservation }: Crash, later: Crash): boolean {
+  const { node, lineNumber, timeNs = Number.NaN } = later.first
+  const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
+  return !isOfObservation && error === later.error && node === first.node && isSoonAfter
 }
 
 /**

@@ -69,12 +69,12 @@ export function inSimulator(name, behaviour, options) {
   return outcomeOf({ record: makeRecord(findings, history), history }, fired())
 }
 
-/** Goes through `runScenario`, in fake time. */
-export async function onServers(name, behaviour, options) {
+/** Goes through `runScenario`, in fake time. `cluster` replaces members of the cluster. */
+export async function onServers(name, behaviour, { cluster, ...options } = {}) {
   const parts = partsOf(sickSystem(name, behaviour).system, name, options)
   const store = new SickStore(MODELS[name], behaviour)
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] })
-  const runtime = { kind: 'containers', hasLeader: false, start: async () => sickServers(store) }
+  const runtime = { kind: 'containers', hasLeader: false, start: async () => ({ ...sickServers(store), ...cluster }) }
   const running = runOn(runtime, parts).finally(() => vi.useRealTimers())
   while (vi.isFakeTimers()) {
     vi.advanceTimersToNextTimer()

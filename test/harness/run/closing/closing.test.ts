@@ -161,3 +161,12 @@ describe.each([
     expect([verdict, ...new Set(anomalies)]).toEqual(['invalid', 'lost-element'])
   })
 })
+
+it('the final reads do not wait for a node that has not come back, and still ask the others', async () => {
+  const cluster = { ready: () => Promise.reject(new Error('n2 has crashed')) }
+  const { codes, history } = await onServers('pubsub', { refuses: ({ node }) => node === 'n2' }, { cluster })
+  const drains = [...history.ops()].filter(({ f }) => f === 'drain')
+  expect(codes).toContain('not-recovered')
+  expect(new Set(drains.filter(({ type }) => type === 'ok').map(({ node }) => node))).toEqual(new Set(['n1', 'n3']))
+  expect(drains.at(-1).time - drains.findLast(({ type }) => type === 'ok').time).toBeLessThan(15e9)
+})

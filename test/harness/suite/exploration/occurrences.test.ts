@@ -76,6 +76,17 @@ describe('the findings of one run', () => {
     expect(namesIn(violating('stale-read', 'states-differ', 'lost-write'))).toEqual(['lost-write'])
   })
 
+  it.each([
+    ['are one if a crash passes its error on to other processes', {}, 1],
+    ['stay apart if the same error comes much later', { timeNs: 40 * S }, 2],
+    ['stay apart if the same error comes on another node', { node: 'n2' }, 2],
+  ])('%s', (_, place, count) => {
+    const [crash] = crashAt(14).found
+    const first = { ...crash.first, timeNs: 15 * S, lineNumber: 90, ...place }
+    const names = namesIn({ crashes: { found: [crash, { ...crash, name: 'crash-panic-in-init-123456', first }] } })
+    expect([names[0], names.length]).toEqual([NAME, count])
+  })
+
   it('are one if a crash ended its server, which then stayed down', () => {
     const [only, ...others] = found({ ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: exitsAt(14.2) })
     expect([only.name, only.headline, only.rows.length, others]).toEqual([
