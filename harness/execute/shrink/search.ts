@@ -81,6 +81,7 @@ class Search {
   /** The original fault schedule, cut off after the finding, with targets given as roles (leader) instead of names (n1). */
   readonly #portable: Timeline
   readonly #hasRoles: boolean
+  readonly #guesses: readonly Timeline[]
   readonly #tried = new Map<string, Tried>()
   readonly #counts = new WeakMap<Timeline, readonly CountedPart[]>()
   /** The fault schedules that reproduced the finding, each smaller than the one before it. */
@@ -102,6 +103,9 @@ class Search {
     this.#original = original
     this.#hasRoles = original.faults.some(({ led }) => led !== undefined)
     this.#portable = original.lines ? original : { ...untilFinding(original, period), isByRole: this.#hasRoles }
+    // A fault that came after the finding cannot have caused it.
+    const faults = original.faults.filter((each) => each.atNs <= period.toNs || this.#portable.faults.includes(each))
+    this.#guesses = this.#portable.faults.length === 0 ? [] : guesses({ ...original, faults, isByRole: this.#hasRoles })
   }
 
   async run(): Promise<SearchResult> {
@@ -125,12 +129,11 @@ class Search {
   /** Looks for a fault schedule to start from, and resolves with false if there is none. */
   async #begin(): Promise<boolean> {
     if (this.#accepted.length > 0) return true
-    // No fault can have caused a finding that came before the first one.
-    const guessed = this.#portable.faults.length === 0 ? [] : guesses({ ...this.#original, isByRole: this.#hasRoles })
-    if (await this.#attempt([...guessed, this.#portable], this.#acceptsOneHit)) return true
+    const candidates = [...this.#guesses, this.#portable]
+    if (await this.#attempt(candidates, this.#acceptsOneHit)) return true
     if (!this.#isRateKnown) await this.#measureOriginal(1)
     // A guess may have missed by chance, and the lower rate now gives it more tries.
-    if (this.#measured !== undefined) await this.#attempt([...guessed, this.#portable], this.#acceptsOneHit)
+    if (this.#measured !== undefined) await this.#attempt(candidates, this.#acceptsOneHit)
     return this.#best() !== undefined
   }
 

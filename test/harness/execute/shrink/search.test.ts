@@ -68,6 +68,13 @@ describe('the search for a smaller plan', () => {
     expect([seconds < 900, isCutShort]).toEqual([true, false])
   })
 
+  it('guesses no fault at a log line that came after the finding', async () => {
+    const late = { ...fault(50, 'hold', 'n2', 3), when: { on: 'log', pattern: 'x', isExact: true } }
+    const original = timeline([...ORIGINAL.faults.filter(({ atNs }) => atNs < 40e9), late])
+    const { tried } = await shrunk((plan) => cutsLeaderOff(plan, 1.5), { original })
+    expect(tried.filter(({ plan }) => named('hold')(plan))).toEqual([])
+  })
+
   it('does not shorten a fault to the very edge of what works', async () => {
     const { found } = await shrunk((plan) => cutsLeaderOff(plan, 2.4))
     expect(found.timeline.faults).toMatchObject([{ forNs: 5e9 }])
