@@ -29,6 +29,8 @@ const STALE_READ = [
   },
 ] as const satisfies readonly [string, string, KnownBug['needs']]
 
+const FUTURE_WATCH = ['watch-from-future-revision', 'a watch gets events from before its start'] as const
+
 const FIXED: readonly Row[] = [
   [13766, '3.5.2', '3.5.3', 'crash-during-apply', 'a member skips a write', { functions: WRITES, faults: KILLS }],
   [14685, '3.5.5', '3.5.6', 'crash-after-defragmentation', 'a member applies a write twice', KILLED_WATCHES],
@@ -45,7 +47,8 @@ const FIXED: readonly Row[] = [
     'a watch misses a delete after a restart',
     KILLED_WATCHES,
   ],
-  [20221, '3.5.16', '3.5.22', 'watch-from-future-revision', 'a watch gets events from before its start'],
+  [20221, '3.5.16', '3.5.22', ...FUTURE_WATCH],
+  [20221, '3.6.0', '3.6.2', ...FUTURE_WATCH],
   [20418, '3.5.0', '3.5.28', ...STALE_READ],
   [20418, '3.6.0', '3.6.9', ...STALE_READ],
   [22652, '3.5.16', '3.5.36', 'stale-read-at-removed-leader', 'a leader that removed itself answers stale reads'],
@@ -61,7 +64,7 @@ const SYMPTOMS: { readonly [issue: number]: readonly string[] } = {
   17529: ['missing-event'],
   18089: ['missing-event'],
   19179: ['missing-event'],
-  20221: ['event-before-start'],
+  20221: ['event-before-start', 'stale-progress'],
   20418: ['stale-read'],
 }
 
