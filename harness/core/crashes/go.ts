@@ -16,7 +16,7 @@ const PLACE = /^\s+\S+\.(go|s):\d+/
 const LOGGER = /^(go\.uber\.org\/zap|github\.com\/(sirupsen\/logrus|rs\/zerolog))/
 const LIBRARY =
   /^(panic$|(runtime|internal|log|sync|reflect|testing)[./]|go\.uber\.org\/zap|.*\/(logrus|zerolog|klog)\b|.*\.(Panic|Fatal)(f|ln)?$)/
-const LOGGED_PANIC = /"panic"|level=panic|\tPANIC\t/
+export const LOGGED_PANIC: RegExp = /"panic"|level=panic|\tPANIC\t/
 /** The runtime itself panics with these messages. */
 const MISTAKES = /runtime error: |interface conversion: |(of|on) (closed|nil) channel|in nil map|^sync: /
 /** The stack follows within this many lines, since a message may have several. */
@@ -26,6 +26,8 @@ export const go: CrashReader = {
   opening: /^(?:fatal error|SIG[A-Z]+): |[Pp]anic|PANIC/,
   read(lines) {
     const first = lines(0) as string
+    // Go lists a panic that was raised while another was handled below that first one, which is the cause.
+    if (first.startsWith('\tpanic: ') && /^\t?panic: /.test(lines(-1) ?? '')) return undefined
     const [whole, said, signal] = ENDS_PROCESS.exec(first) ?? []
     const goroutine = findLine(lines, GOROUTINE, 1, whole === undefined ? 2 : MESSAGE_LINES)
     if (goroutine === undefined && !/^(panic|fatal error): /.test(first)) return undefined

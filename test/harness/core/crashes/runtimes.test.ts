@@ -130,7 +130,22 @@ describe('the name of a crash', () => {
 const trace = (head) => `${head}\n\tat store.Replica.apply(Replica.java:7)\n`
 const goPanic = (message) => `panic: ${message}\n\ngoroutine 1 [running]:\nmain.apply()\n\t/src/main.go:7 +0x1d\n`
 
+/** etcd 3.6 applies entries in a job, whose scheduler recovers from a panic and raises its own. */
+const raisedAgain = (error) =>
+  [
+    JSON.stringify({ level: 'panic', msg: 'failed to save snapshot', error, stacktrace: 'store.save' }),
+    JSON.stringify({ level: 'panic', msg: 'execute job failed', stacktrace: 'job.run\nruntime.gopanic\nstore.save' }),
+    'panic: failed to save snapshot [recovered]\n\tpanic: execute job failed\n\ngoroutine 1 [running]:',
+    'go.uber.org/zap.(*Logger).Panic(0x1)\n\tlogger.go:285\npanic(0x1)\n\tpanic.go:860\nstore.save()\n\tstore.go:7\n',
+  ].join('\n')
+
 describe('a report', () => {
+  it('is the first panic alone, if a handler raises another', () => {
+    expect(crashesIn(raisedAgain('the index is 0'))).toMatchObject([{ error: 'failed to save snapshot' }])
+    const { crashes } = readLogs({ n1: raisedAgain('no space left on device') })
+    expect(crashes).toEqual({ found: [], expected: { io: 1 } })
+  })
+
   it.each([
     '{"level":"fatal","msg":"the log has a gap","time":1}',
     '{"msg": "the log has a gap", "severity": "PANIC"}',
