@@ -26,7 +26,7 @@ export const go: CrashReader = {
   opening: /^(?:fatal error|SIG[A-Z]+): |[Pp]anic|PANIC/,
   read(lines) {
     const first = lines(0) as string
-    // Go lists a panic that was raised while another was handled below that first one, which is the cause.
+    // If a handler of a panic panics too, Go prints the second panic indented below the first. Only the first is the cause.
     if (first.startsWith('\tpanic: ') && /^\t?panic: /.test(lines(-1) ?? '')) return undefined
     const [whole, said, signal] = ENDS_PROCESS.exec(first) ?? []
     const goroutine = findLine(lines, GOROUTINE, 1, whole === undefined ? 2 : MESSAGE_LINES)

@@ -51,7 +51,7 @@ export const fatalLine: CrashReader = {
     if (message === undefined || findLine(lines, /^\s+at [^\s/].*\(|^Traceback /, 1, 2)) return undefined
     const cause = fieldOf(line, 'error|err')
     const calls = (fieldOf(line, 'stacktrace') ?? '').split('\n').filter((each) => /^\S+$/.test(each))
-    // A handler that recovers from a logged panic may log one of its own, which has lost the cause.
+    // A handler may recover from a logged panic, and log a second one without the original error. Only the first counts.
     if (calls.includes('runtime.gopanic') && findLine(lines, LOGGED_PANIC, -1, -HANDLER_LINES)) return undefined
     const caller = GLOG.exec(line)?.[1] ?? fieldOf(line, 'caller')?.replace(/:\d+$/, '')
     return {

@@ -27,7 +27,7 @@ type Progress = {
 }
 
 /**
- * Lets one client of each node drain. If dozens of consumers miss their deadlines together, the broker requeues their messages for so long
+ * Lets one client of each node drain. If many consumers miss their deadlines together, requeuing their messages may keep the broker so busy
  * that the next ones miss theirs too. A simulated seed keeps its history, in which every client drains.
  */
 export function throughEachNode({ concurrency, nodes, patienceNs }: WorkloadContext, drains: Generator): Generator {
