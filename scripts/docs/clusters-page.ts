@@ -40,7 +40,7 @@ const COMMANDS: { readonly [command: string]: typeof NAMES } = {
   'ordeal guarantees': ['simulated', 'shipped', 'defined', 'compose file'],
   'ordeal suite': ['simulated', 'shipped', 'defined', 'compose file', 'local'],
   'ordeal bisect': ['shipped', 'defined'],
-  'ordeal explore': ['simulated'],
+  'ordeal explore': ['simulated', 'shipped', 'defined', 'compose file', 'local'],
 }
 
 export function clustersPage(): string {

@@ -64,7 +64,9 @@ const COMMANDS = {
     // A local system refuses an image only when its run begins.
     return runner.system?.localProcess ? runner.run(1, { out: temporaryFolder() }) : runner
   },
-  'ordeal explore': (options) => takes('explore', options) && cellRunner({ ...options, campaign: true }),
+  'ordeal explore': (options) =>
+    takes('explore', options) &&
+    cellRunner({ ...options, [options.system === 'raft-kv' ? 'campaign' : 'explore']: true }),
 }
 
 async function cellOf(attempt) {

@@ -167,7 +167,7 @@ describe('a known bug is named', () => {
     expect(bugsOf('event-before-start', { version: '3.5.16' })).toBe(
       'a watch gets events from before its start (etcd-io/etcd#20221)',
     )
-    expect(bugsOf('stale-progress', { version: '3.5.16' })).toBe('')
+    expect(bugsOf('reordered-event', { version: '3.5.16' })).toBe('')
     expect(bugsOf('event-before-start', { version: '3.7.3' })).toBe('')
     expect(bugsOf('event-before-start', { version: '3.5.16', upgradeTo: '3.6.17' })).toBe('')
   })
