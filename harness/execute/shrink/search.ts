@@ -105,7 +105,10 @@ class Search {
     this.#portable = original.lines ? original : { ...untilFinding(original, period), isByRole: this.#hasRoles }
     // A fault that came after the finding cannot have caused it.
     const faults = original.faults.filter((each) => each.atNs <= period.toNs || this.#portable.faults.includes(each))
-    this.#guesses = this.#portable.faults.length === 0 ? [] : guesses({ ...original, faults, isByRole: this.#hasRoles })
+    const suspects = { ...original, faults, isByRole: this.#hasRoles }
+    const isHurried = !parts.isExact && !parts.hasTimeFor(Array(ORIGINAL_MISSES).fill(this.#portable))
+    const limits = { faultsMax: original.faults.length - 1, isHurried }
+    this.#guesses = this.#portable.faults.length === 0 ? [] : guesses(suspects, limits)
   }
 
   async run(): Promise<SearchResult> {

@@ -19,6 +19,12 @@ const REPEATS_MAX = 5
 const SINGLES_MAX = 3
 const OPERATIONS_MAX = 40
 
+type GuessLimits = {
+  readonly faultsMax: number
+  /** If only a few clusters can be started, a hit is worth more than a small plan, so the likeliest fault of any kind is repeated. */
+  readonly isHurried?: boolean
+}
+
 /** Returns the time that chooses the first tries. It need not prove anything, since the tries do that. */
 export function periodOf(record: RunRecord, history: History, { kind, name }: RunFinding): FindingPeriod {
   const anomalies = record.results.flatMap(({ anomalies }) => anomalies)
@@ -50,29 +56,33 @@ export function untilFinding(timeline: Timeline, { fromNs, toNs }: FindingPeriod
   return { ...timeline, faults, timeNs: Math.min(timeline.timeNs, Math.ceil(lastNs / 1e9 + 1) * 1e9) }
 }
 
-/** Returns short fault schedules that may reproduce the finding: the likeliest faults alone, and then more and more of them together. */
-export function guesses(timeline: Timeline): readonly Timeline[] {
+/**
+ * Returns short fault schedules that may reproduce the finding: the likeliest faults alone, and then more and more of them together.
+ * A race does damage only now and then, so a fault at a log line is repeated within one run.
+ */
+export function guesses(timeline: Timeline, { faultsMax, isHurried }: GuessLimits): readonly Timeline[] {
   const suspects = mostSuspectFirst(timeline.faults)
+  const { atLines = [], others = [] } = Object.groupBy(suspects, (fault) => (isHeld(fault) ? 'atLines' : 'others'))
+  const repeatedOf = (fault: TimedFault) => repeated(withNeighbours(fault, others), faultsMax)
+  const provoked = atLines.slice(0, SINGLES_MAX).map(repeatedOf)
+  const raced = isHurried && provoked.length === 0 ? others.slice(0, 1).map(repeatedOf) : []
   const [first = [], ...next] = suspects.slice(0, SINGLES_MAX).map(onLeader)
   const group = (size: number) => inOrder(suspects.slice(0, size))
-  const all = [...provoked(suspects), group(1), group(2), ...first, group(3), ...next.flat(), group(5)]
+  const all = [...provoked, group(1), ...raced, group(2), ...first, group(3), ...next.flat(), group(5)]
   return all.map((faults) => tightened({ ...timeline, faults }))
 }
 
-/**
- * Returns the likeliest faults at log lines, each with the faults around its start, since a rare line comes only if something provokes
- * it. A race does visible damage only now and then, so each is repeated, as long as that leaves fewer faults than there were.
- */
-function provoked(suspects: readonly TimedFault[]): readonly (readonly TimedFault[])[] {
-  const { atLines = [], others = [] } = Object.groupBy(suspects, (fault) => (isHeld(fault) ? 'atLines' : 'others'))
-  return atLines.slice(0, SINGLES_MAX).map((fault) => {
-    const isBeside = (other: TimedFault) =>
-      other.atNs <= fault.atNs + PROVOKING_NS && endOf(other) >= fault.atNs - PROVOKING_NS
-    const trial = inOrder([fault, ...others.filter(isBeside)])
-    const periodNs = Math.max(...trial.map(endOf)) - Math.min(...trial.map(({ atNs }) => atNs)) + GAP_NS
-    const length = Math.max(1, Math.min(REPEATS_MAX, Math.floor((suspects.length - 1) / trial.length)))
-    return Array.from({ length }, (_, i) => trial.map((each) => ({ ...each, atNs: each.atNs + i * periodNs }))).flat()
-  })
+/** Adds the faults around the start of `fault`. A rare line of the log, for one, comes only if something provokes it. */
+function withNeighbours(fault: TimedFault, others: readonly TimedFault[]): readonly TimedFault[] {
+  const isBeside = (other: TimedFault) =>
+    other !== fault && other.atNs <= fault.atNs + PROVOKING_NS && endOf(other) >= fault.atNs - PROVOKING_NS
+  return inOrder([fault, ...others.filter(isBeside)])
+}
+
+function repeated(trial: readonly TimedFault[], faultsMax: number): readonly TimedFault[] {
+  const periodNs = Math.max(...trial.map(endOf)) - Math.min(...trial.map(({ atNs }) => atNs)) + GAP_NS
+  const length = Math.max(1, Math.min(REPEATS_MAX, Math.floor(faultsMax / trial.length)))
+  return Array.from({ length }, (_, i) => trial.map((each) => ({ ...each, atNs: each.atNs + i * periodNs }))).flat()
 }
 
 function isHeld({ waits }: TimedFault): boolean {

@@ -13,7 +13,7 @@ const hold = (at, pattern) => ({
 
 it('first tries the likeliest hold repeatedly, with only the fault that provoked its line', () => {
   const trials = [10, 20, 30].flatMap((at) => [fault(at, 'kill', 'leader', 0.3), hold(at + 0.2, `line ${at}`)])
-  const [first] = guesses({ ...timeline(trials), isByRole: true })
+  const [first] = guesses({ ...timeline(trials), isByRole: true }, { faultsMax: 5 })
   expect(planText({ name: 'plan', timeNs: first.timeNs, body: stepsOf(first, CLUSTER) })).toBe(
     `time: 24.4s
 steps:

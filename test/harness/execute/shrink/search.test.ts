@@ -68,6 +68,12 @@ describe('the search for a smaller plan', () => {
     expect([seconds < 900, isCutShort]).toEqual([true, false])
   })
 
+  it('repeats the likeliest fault within one run if the time allows only a few runs', async () => {
+    const anyCut = ({ faults }) => 1 - 0.85 ** faults.filter(({ action }) => action.family === 'partition').length
+    const results = await forSeeds(anyCut, { budget: 120 })
+    expect(share(results, ({ found }) => found !== undefined)).toBeGreaterThan(0.6)
+  })
+
   it('guesses no fault at a log line that came after the finding', async () => {
     const late = { ...fault(50, 'hold', 'n2', 3), when: { on: 'log', pattern: 'x', isExact: true } }
     const original = timeline([...ORIGINAL.faults.filter(({ atNs }) => atNs < 40e9), late])
