@@ -9,9 +9,8 @@
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
 import type { Json } from '../../core/json.ts'
-import { eachWorker } from '../../generator/each-worker.ts'
-import { onWorkers } from '../../generator/route.ts'
 import { pending } from '../../generator/steps.ts'
+import { byEachClient } from '../final-reads.ts'
 
 export const TRIES = 40
 const EMPTY_IN_A_ROW = 2
@@ -30,9 +29,12 @@ type Progress = {
  * Lets one client of each node drain. If many consumers miss their deadlines together, requeuing their messages may keep the broker so busy
  * that the next ones miss theirs too. A simulated seed keeps its history, in which every client drains.
  */
-export function throughEachNode({ concurrency, nodes, patienceNs }: WorkloadContext, drains: Generator): Generator {
-  const count = patienceNs === undefined ? concurrency : (nodes ?? concurrency)
-  return onWorkers((worker) => Number(worker) < count, eachWorker(drains))
+export function throughEachNode(context: WorkloadContext, drains: Generator): Generator {
+  const { nodes, patienceNs } = context
+  return byEachClient(
+    patienceNs === undefined || nodes === undefined ? context : { ...context, readers: nodes },
+    drains,
+  )
 }
 
 export function drainUntilEmpty(key: string): Generator {
