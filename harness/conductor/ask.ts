@@ -72,8 +72,8 @@ export type Standing = {
   readonly askedNs: number
   readonly nowNs: number
   readonly stuck: readonly StuckNode[]
-  /** The wait ended early, because this one of the stuck nodes has crashed. */
-  readonly crashed?: StuckNode
+  /** The wait ended early, because these of the stuck nodes have crashed. The list is never empty. */
+  readonly crashed?: readonly StuckNode[]
 }
 
 export type Task<Result = void> = Generator<Ask, Result, Answer>

@@ -3,6 +3,7 @@
  * If that fails, it restarts the stuck nodes one at a time, each at most once, and waits again. Their data can then be
  * read, but the run does not pass.
  */
+import { listed } from '../core/listed.ts'
 import type { Liveness, RecoveryStep } from '../core/results/liveness.ts'
 import type { Standing, Task } from './ask.ts'
 
@@ -23,7 +24,7 @@ export function* recoverySteps(givenMs?: number): Task<Recovered> {
     healedNs ??= askedNs
     if (stuck.length === 0) return { liveness: { healedNs, withinMs, steps, backNs: nowNs } }
     // The others may only be waiting for a server that has crashed, and their restarts cannot bring it back.
-    const next = (crashed ? [crashed] : stuck).find(({ node }) => steps.every((step) => step.node !== node))
+    const next = (crashed ?? stuck).find(({ node }) => steps.every((step) => step.node !== node))
     if (next === undefined) return { failure: failureText(standing, steps), liveness: { healedNs, withinMs, steps } }
     const nodes = [next.node]
     yield { ask: 'perform', step: { port: 'process', do: 'kill', nodes } }
@@ -38,7 +39,8 @@ function* allAnswer(limit: { readonly withinMs?: number }): Task<Recovered> {
 }
 
 function failureText({ stuck, crashed, withinMs }: Standing, steps: readonly RecoveryStep[]): string {
-  if (crashed !== undefined) return `${crashed.node} exited after ordeal had restarted it`
+  if (crashed !== undefined)
+    return `${listed(crashed.map(({ node }) => node))} exited after ordeal had restarted ${crashed.length === 1 ? 'it' : 'them'}`
   const restarted = steps.map(({ node }) => node).join(', ')
   const were = steps.length === 1 ? 'was restarted' : 'were restarted one after another'
   const reasons = stuck.map(({ node, reason }) => `${node}: ${reason}`).join('; ')

@@ -1,4 +1,5 @@
 /** Writes the faults of a finished run as a plan, with their times and the nodes that they hit. */
+
 import { hold } from '../../nemesis/families/hold.ts'
 import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
 import { readAppliedDetail } from '../core/faults/applied-detail.ts'
@@ -8,6 +9,7 @@ import { type History, nemesisOps } from '../core/history/history.ts'
 import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { BETWEEN_GROUPS } from '../core/plan/grammar.ts'
+import { asksForSweep } from '../core/plan/log-points.ts'
 import { type Action, type FaultAction, type FaultPlan, IT, type NodeChoice, type PlanStep } from '../core/plan/step.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
@@ -34,7 +36,9 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
   const grainNs = exactly.scheduled === undefined ? 1e6 : 1e3
   const round = (timeNs: number): number => Math.ceil(timeNs / grainNs) * grainNs
   const wholeNs = Math.ceil(mainNs / 1e6) * 1e6
-  const plannedNs = exactly.timeNs ?? (scenario.untilPlansEnd === true ? wholeNs : scenario.timeMs * 1e6)
+  // A sweep ends early if it can try nothing more.
+  const isOpenEnded = scenario.untilPlansEnd === true || asksForSweep(scenario)
+  const plannedNs = exactly.timeNs ?? (isOpenEnded ? wholeNs : scenario.timeMs * 1e6)
   const hadOvertime = scenario.nemeses.length > 0 && faults.some(({ planned }) => planned.time > plannedNs)
   const timeNs = hadOvertime ? wholeNs : plannedNs
   const heals = new Map(exactly.steps?.flatMap(({ did, fault, beganNs }) => (did === 'heal' ? [[fault, beganNs]] : [])))

@@ -29,7 +29,7 @@ const STALE_READ = [
   },
 ] as const satisfies readonly [string, string, KnownBug['needs']]
 
-const FUTURE_WATCH = ['watch-from-future-revision', 'a watch gets events from before its start'] as const
+const FUTURE_WATCH = ['watch-from-future-revision', 'a watch gets events or progress from before its start'] as const
 
 const FIXED: readonly Row[] = [
   [13766, '3.5.2', '3.5.3', 'crash-during-apply', 'a member skips a write', { functions: WRITES, faults: KILLS }],

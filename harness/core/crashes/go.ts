@@ -16,7 +16,7 @@ const PLACE = /^\s+\S+\.(go|s):\d+/
 const LOGGER = /^(go\.uber\.org\/zap|github\.com\/(sirupsen\/logrus|rs\/zerolog))/
 const LIBRARY =
   /^(panic$|(runtime|internal|log|sync|reflect|testing)[./]|go\.uber\.org\/zap|.*\/(logrus|zerolog|klog)\b|.*\.(Panic|Fatal)(f|ln)?$)/
-export const LOGGED_PANIC: RegExp = /"panic"|level=panic|\tPANIC\t/
+const LOGGED_PANIC = /"panic"|level=panic|\tPANIC\t/
 /** The runtime itself panics with these messages. */
 const MISTAKES = /runtime error: |interface conversion: |(of|on) (closed|nil) channel|in nil map|^sync: /
 /** The stack follows within this many lines, since a message may have several. */

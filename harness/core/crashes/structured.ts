@@ -1,6 +1,6 @@
 /** Reads the lines that a logger has marked as fatal or as a panic, and unpacks the reports inside a line of JSON. */
 import { unlessThrown } from '../unless-thrown.ts'
-import { goFrames, LOGGED_PANIC } from './go.ts'
+import { goFrames } from './go.ts'
 import { levelOf } from './level.ts'
 import { type CrashReader, fileName, findLine, fixedWords } from './report.ts'
 
@@ -10,7 +10,7 @@ const MESSAGE_KEYS = 'msg|message|@message'
 const FATAL = /^(fatal|d?panic|60|F)$/i
 const PINO_ERROR = 50
 /** Other goroutines may log a few lines between a panic and its handler. */
-const HANDLER_LINES = 5
+const HANDLER_LINES = [1, 2, 3, 4, 5]
 const GLOG = /^F\d{4,8} [\d:.]+ +\d+ (\S+):\d+\]? (.*)/
 /** The last string of a line that was cut short has no end. */
 const STRING = /"(?:[^"\\]|\\.)*"?/g
@@ -52,7 +52,8 @@ export const fatalLine: CrashReader = {
     const cause = fieldOf(line, 'error|err')
     const calls = (fieldOf(line, 'stacktrace') ?? '').split('\n').filter((each) => /^\S+$/.test(each))
     // A handler may recover from a logged panic, and log a second one without the original error. Only the first counts.
-    if (calls.includes('runtime.gopanic') && findLine(lines, LOGGED_PANIC, -1, -HANDLER_LINES)) return undefined
+    const isFatalBefore = (distance: number) => fatalMessage(lines(-distance) ?? '') !== undefined
+    if (calls.includes('runtime.gopanic') && HANDLER_LINES.some(isFatalBefore)) return undefined
     const caller = GLOG.exec(line)?.[1] ?? fieldOf(line, 'caller')?.replace(/:\d+$/, '')
     return {
       error: fixedWords(message.replace(/^[\s:\]|-]+/, '').replace(/\t\{.*/, '')),

@@ -35,7 +35,7 @@ const LAST_ROUNDS_NS = 8e9
 const SAMPLE = { requests: 50, share: 1 / 15 }
 /** A round waits this long at most for a rare kind of request to reach every node. */
 const RARE_NS = 4e9
-/** If the system has not come back, its final reads end once they have only failed for this long. Nodes that do serve are still read. */
+/** If a real system has not come back, its final reads end once they have only failed for this long, and the recovery time is over. */
 const FUTILE_NS = 10e9
 
 export type ClosingParts = {
@@ -43,6 +43,7 @@ export type ClosingParts = {
   readonly keptClients?: ObserverOfClients | undefined
   /** Returns true if the wait for readiness has already used up the patience. */
   readonly isNotReady: () => boolean
+  readonly isSimulated?: boolean
   /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
   readonly isCutShort: () => boolean
   readonly isMember: (node: string) => boolean
@@ -67,6 +68,7 @@ export class ClosingPhase {
   #wasAnswered = false
   /** The times of the first and the last failure since the last final read that succeeded. */
   #failing: { readonly fromNs: number; readonly toNs: number } | undefined
+  #healedNs = 0
   #ops = 0
   #served: ClosingRecord['served']
   #failure: Doubt | undefined
@@ -97,9 +99,14 @@ export class ClosingPhase {
     this.#ops = op.index + 1
     this.epilogue?.note(op)
     if (isFaultOp(op)) this.#recovery.noteFault(op.time)
-    else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#stage = 'waiting'
+    else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#beginRecovery(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
     else if (isClientOp(op) && !isProbe(op.process)) this.#latencies.note(op, this.#partAt(op.time))
+  }
+
+  #beginRecovery(timeNs: number): void {
+    this.#stage = 'waiting'
+    this.#healedNs = timeNs
   }
 
   /** The conductor calls this before it asks for the next operation, so that a round is judged with its last answer. */
@@ -158,10 +165,17 @@ export class ClosingPhase {
 
   *read(finalReads: Generator): Stages<number> {
     this.#stage = 'reading'
-    const mayHelp = () => this.#failing === undefined || this.#failing.toNs - this.#failing.fromNs < FUTILE_NS
-    const readNs = yield this.#parts.isNotReady() ? takeWhile(mayHelp, finalReads) : finalReads
+    const mayBeFutile = this.#parts.isNotReady() && !this.#parts.isSimulated
+    const readNs = yield mayBeFutile ? takeWhile(() => !this.#isFutile, finalReads) : finalReads
     if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.patienceNs)
     return readNs
+  }
+
+  /** A crash ends the wait for readiness at once, when the other nodes may still be starting. */
+  get #isFutile(): boolean {
+    if (this.#failing === undefined) return false
+    const { fromNs, toNs } = this.#failing
+    return toNs - fromNs >= FUTILE_NS && toNs - this.#healedNs >= this.patienceNs
   }
 
   /** A system that does not serve would only fail again. */

@@ -110,6 +110,7 @@ export function createActors(
     keptClients: parts.keptClients,
     leaders: parts.leaders,
     isNotReady: () => nemesis.notRecovered !== undefined,
+    isSimulated: runtime.kind === 'sim',
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
     isMember: (node) => conditions.members.includes(node),
     hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),

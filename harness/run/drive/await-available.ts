@@ -30,9 +30,9 @@ export async function awaitAvailable(
   await until({ withinMs: Infinity, everyMs: INTERVAL_MS }, async () => {
     const stuck = await recovery.stuck(QUESTION_MS)
     const crashes = await Promise.all(stuck.map(({ node }) => hasCrashed?.(node)))
-    const crashed = stuck[crashes.indexOf(true)]
-    standing = { ...standing, nowNs: nowNs(), stuck, ...(crashed && { crashed }) }
-    if (stuck.length === 0 || crashed !== undefined) return true
+    const crashed = stuck.filter((_, i) => crashes[i])
+    standing = { ...standing, nowNs: nowNs(), stuck, ...(crashed.length > 0 && { crashed }) }
+    if (stuck.length === 0 || crashed.length > 0) return true
     const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
     return !isProgressing && standing.nowNs - askedNs >= withinMs * 1e6
   })

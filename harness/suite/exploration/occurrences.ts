@@ -114,11 +114,21 @@ function rankOf({ code }: Doubt): number {
   return RANKS.failure + (codes.includes(code) ? codes.indexOf(code) : codes.length)
 }
 
-/** In Erlang, an error also ends the linked processes and the application, and each of them reports it anew. */
-function isPassedOn({ error, first, isOfObservation }: Crash, later: Crash): boolean {
-  const { node, lineNumber, timeNs = Number.NaN } = later.first
+/**
+ * In Erlang, an error also ends the linked processes and the application. Each of them reports it anew, and quotes the first stack as a
+ * term, which begins with {module,function,.
+ */
+function isPassedOn({ error, frames: [top], first, counts, isOfObservation }: Crash, later: Crash): boolean {
+  const { node, lineNumber, timeNs = Number.NaN, lines } = later.first
   const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
-  return !isOfObservation && error === later.error && node === first.node && isSoonAfter
+  const isQuoted =
+    top?.includes(':') === true &&
+    lines
+      .join('')
+      .replace(/\s/g, '')
+      .includes(`{${top.replace(':', ',')},`)
+  const isOnSameNodes = node === first.node && Object.keys(later.counts).every((each) => each in counts)
+  return !isOfObservation && error === later.error && isOnSameNodes && isSoonAfter && isQuoted
 }
 
 /**

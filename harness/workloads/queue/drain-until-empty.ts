@@ -30,11 +30,9 @@ type Progress = {
  * that the next ones miss theirs too. A simulated seed keeps its history, in which every client drains.
  */
 export function throughEachNode(context: WorkloadContext, drains: Generator): Generator {
-  const { nodes, patienceNs } = context
-  return byEachClient(
-    patienceNs === undefined || nodes === undefined ? context : { ...context, readers: nodes },
-    drains,
-  )
+  const { nodes = Infinity, faultChanges } = context
+  const isReal = faultChanges !== undefined
+  return byEachClient({ ...context, readers: isReal ? nodes : Infinity }, drains)
 }
 
 export function drainUntilEmpty(key: string): Generator {

@@ -1,4 +1,5 @@
 /** Words the results of an exploration, in the same way for the terminal, the page, JUnit and the drafts of bug reports. */
+import { isSweep } from '../../../harness/core/plan/log-points.ts'
 import {
   counts,
   type DrawnTest,
@@ -55,7 +56,7 @@ export function drawText({ test, findings, doubt, followedUp }: DrawRecord): str
 export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo }: DrawnTest): string {
   const load = `${workload} on ${counted(nodes, 'node')} at up to ${count(rate)} operations a second`
   const upgrade = upgradeTo === undefined ? '' : `, with an upgrade to ${upgradeTo}`
-  return `${load}, for ${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
+  return `${load}, for ${faults.some(isSweep) ? 'up to ' : ''}${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
 }
 
 export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {

@@ -24,9 +24,8 @@ function recover(answers: readonly (readonly StuckNode[])[]) {
     const stuck = answers[rounds++] ?? []
     const askedNs = nowNs
     nowNs += stuck.length === 0 ? 1e9 : WITHIN_MS * 1e6
-    return {
-      standing: { withinMs: WITHIN_MS, askedNs, nowNs, stuck, crashed: stuck.find(({ reason }) => reason === 'down') },
-    }
+    const crashed = stuck.filter(({ reason }) => reason === 'down')
+    return { standing: { withinMs: WITHIN_MS, askedNs, nowNs, stuck, ...(crashed.length > 0 && { crashed }) } }
   }
   const script = recoverySteps()
   let step = script.next({})
@@ -74,6 +73,13 @@ describe('recovery after the last fault is healed', () => {
     const { asked, ended } = recover([stuck, stuck, stuck])
     expect(asked).toEqual(['available', 'kill n2', 'start n2', 'available'])
     expect(ended.failure).toBe('n2 exited after ordeal had restarted it')
+  })
+
+  it('restarts a second crashed node even if the first crashes at every start', () => {
+    const [n1, n2] = ['n1', 'n2'].map((node) => ({ node, reason: 'down' }))
+    const { asked, ended } = recover([[n1, n2], [n1, n2], [n1]])
+    expect(asked.filter((ask) => ask.startsWith('start'))).toEqual(['start n1', 'start n2'])
+    expect(ended.failure).toBe('n1 exited after ordeal had restarted it')
   })
 
   it('waits for all nodes to answer if the runtime cannot report stuck nodes', () => {

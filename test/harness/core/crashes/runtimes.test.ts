@@ -146,6 +146,11 @@ describe('a report', () => {
     expect(crashes).toEqual({ found: [], expected: { io: 1 } })
   })
 
+  it("is the handler's panic if the first one was not logged, whatever the line before it says", () => {
+    const lines = raisedAgain('').split('\n').with(0, '{"level":"info","msg":"applied","key":"panic"}')
+    expect(crashesIn(lines.join('\n'))).toMatchObject([{ error: 'execute job failed' }])
+  })
+
   it.each([
     '{"level":"fatal","msg":"the log has a gap","time":1}',
     '{"msg": "the log has a gap", "severity": "PANIC"}',

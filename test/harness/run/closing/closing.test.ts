@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { isProbe, isProbeKey } from '../../../../harness/core/probes.ts'
 import { source } from '../../../../harness/generator/source.ts'
 import { downFor, dropsWrites, isAmong, readOnly } from '../../../support/sick-store/behaviours.ts'
+import { Data } from '../../../support/sick-store/data.ts'
 import { inSimulator, onServers } from '../../../support/sick-store/runs.ts'
 
 const END_MS = 3_000
@@ -169,4 +170,12 @@ it('the final reads do not wait for a node that has not come back, and still ask
   expect(codes).toContain('not-recovered')
   expect(new Set(drains.filter(({ type }) => type === 'ok').map(({ node }) => node))).toEqual(new Set(['n1', 'n3']))
   expect(drains.at(-1).time - drains.findLast(({ type }) => type === 'ok').time).toBeLessThan(15e9)
+})
+
+it('the final reads give the other nodes their recovery time, and so find a loss beside a crash', async () => {
+  const cluster = { ready: () => Promise.reject(new Error('n2 has crashed')) }
+  const empty = new Data()
+  const behaviour = { refuses: ({ nowMs }) => nowMs < 25_000, dataFor: () => empty }
+  const { anomalies } = await onServers('queue', behaviour, { cluster, recoveryTime: '60s' })
+  expect(anomalies).toContain('lost')
 })

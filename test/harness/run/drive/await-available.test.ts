@@ -34,5 +34,5 @@ it("the user's limit replaces the system's, and progress in the logs does not ex
 })
 
 it('waiting for availability ends when a stuck node has crashed, even if the logs show progress', async () => {
-  expect(await waited(99, 9_000, undefined, 500)).toMatchObject({ nowNs: 1.5e9, crashed: { node: 'n2' } })
+  expect(await waited(99, 9_000, undefined, 500)).toMatchObject({ nowNs: 1.5e9, crashed: [{ node: 'n2' }] })
 })

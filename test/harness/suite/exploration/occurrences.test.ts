@@ -80,10 +80,14 @@ describe('the findings of one run', () => {
     ['are one if a crash passes its error on to other processes', {}, 1],
     ['stay apart if the same error comes much later', { timeNs: 40 * S }, 2],
     ['stay apart if the same error comes on another node', { node: 'n2' }, 2],
-  ])('%s', (_, place, count) => {
-    const [crash] = crashAt(14).found
-    const first = { ...crash.first, timeNs: 15 * S, lineNumber: 90, ...place }
-    const names = namesIn({ crashes: { found: [crash, { ...crash, name: 'crash-panic-in-init-123456', first }] } })
+    ['stay apart if the same error has another stack', { lines: ['{panic,[{wal,write,2,[]}]}'] }, 2],
+    ['stay apart if the later crash also came alone on another node', { counts: { n1: 1, n3: 1 } }, 2],
+  ])('%s', (_, { counts = { n1: 1 }, ...place }, count) => {
+    const [crash] = crashAt(14, { frames: ['log:apply'] }).found
+    const lines = ['{panic,', '  [{log,', '    apply,2,[]}]}']
+    const first = { ...crash.first, timeNs: 15 * S, lineNumber: 90, lines, ...place }
+    const later = { ...crash, name: 'crash-panic-in-init-123456', counts, first }
+    const names = namesIn({ crashes: { found: [crash, later] } })
     expect([names[0], names.length]).toEqual([NAME, count])
   })
 
@@ -165,7 +169,7 @@ describe('a known bug is named', () => {
 
   it('only for its symptom, on a version that has it', () => {
     expect(bugsOf('event-before-start', { version: '3.5.16' })).toBe(
-      'a watch gets events from before its start (etcd-io/etcd#20221)',
+      'a watch gets events or progress from before its start (etcd-io/etcd#20221)',
     )
     expect(bugsOf('reordered-event', { version: '3.5.16' })).toBe('')
     expect(bugsOf('event-before-start', { version: '3.7.3' })).toBe('')
