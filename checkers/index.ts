@@ -21,6 +21,7 @@ import { settledLinearizability } from './raft/settled-linearizability.ts'
 import { stateHash } from './raft/state-hash.ts'
 import { setFull } from './set-full/set-full.ts'
 import { stats } from './stats.ts'
+import { tables } from './tables/tables.ts'
 import { termChecker } from './terms/terms.ts'
 import { queueOrder } from './total-queue/queue-order.ts'
 import { totalQueue } from './total-queue/total-queue.ts'
@@ -53,6 +54,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   availability,
   producer,
   termChecker,
+  tables,
 ]
 
 /** All checkers: the built-in ones, and those that plugins add when they are loaded. */

@@ -41,6 +41,11 @@ export function turnsThatDiffer(whole: History, { schema }: RunFacts): readonly 
   return turns
 }
 
+/** Returns the history up to the end of the last turn, or up to the epilogue if that has no turns. */
+export function withAllTurns(whole: History): History {
+  return beforeEpilogue(whole, phaseMarks(whole).findLast(({ value }) => value.leader !== undefined)?.index)
+}
+
 /** Returns the result with the replica's name in each finding of this turn, or undefined if the turn has none. */
 export function foundInTurn(result: CheckResult, { leader, start }: LeaderTurn): CheckResult | undefined {
   const isOfTurn = ({ ops }: Anomaly): boolean => ops.some((index) => index > start)

@@ -6,7 +6,7 @@ import type { CheckResult } from '../harness/core/verdict.ts'
 import { availability } from './availability/availability.ts'
 import { runCheckers, runGuarded, unknownIfOnlyStats } from './compose.ts'
 import { BUILT_IN_CHECKERS, checkerNamed } from './index.ts'
-import { foundInTurn, turnsThatDiffer } from './leader-turns.ts'
+import { foundInTurn, turnsThatDiffer, withAllTurns } from './leader-turns.ts'
 import { brokerLogs } from './raft/brokers/broker-logs.ts'
 import { finalPhaseStart, stats } from './stats.ts'
 
@@ -25,6 +25,7 @@ export function composeWithClosing(
   const results = checkers.map((checker) => {
     // The nodes' logs have the writes of the appendix too.
     if ([...WHITE_BOX_CHECKERS, brokerLogs.name].includes(checker.name)) return runGuarded(checker, whole, run, budget)
+    if (checker.comparesReplicas) return runGuarded(checker, withAllTurns(whole), run, budget)
     let result =
       closed.length === before.length
         ? runGuarded(checker, closed, run, budget)

@@ -84,6 +84,11 @@ export type WorkloadClosing = {
   readonly writeTo?: (key: string, number: number) => ClientRequest
   /** If set, the final reads change nothing, so they are repeated while each node leads in turn. That needs `writeTo`. */
   readonly repeatsReads?: true
+  /**
+   * With this request, a client makes its own node the leader for such a turn, so that no link has to be cut. The answer is false if the node
+   * has no replica.
+   */
+  readonly elects?: ClientRequest
 }
 
 export type Workload = {
@@ -150,6 +155,8 @@ export type Workload = {
   readonly hasNoReads?: true
   /** If set, the checkers must know which node answered, so the workload cannot run with a client that follows the leader. */
   readonly judgesEachNode?: true
+  /** If set, the system rewrites or deletes its logs in this workload, so the nodes' files cannot show what became of a write. */
+  readonly rewritesLogs?: true
   /** The names of the checkers that check the history, in the order in which they are reported. */
   readonly checkers: readonly CheckerName[]
   /** The name of the model that the linearizability checker uses. */

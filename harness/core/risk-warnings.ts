@@ -12,11 +12,12 @@ export function riskWarnings(
   declared: Declared | undefined,
   faults: readonly string[],
 ): { readonly risks?: RiskWarnings } {
-  const inForce = risksIn(declared).map(({ settings, guarantee, instead, exposedBy }) => {
+  const inForce = risksIn(declared).map(({ settings, guarantee, instead, exposedBy, promised }) => {
     const hasFault = exposedBy.faults?.some((family) => faults.includes(family)) ?? true
     const hasPlan = scenario.plans?.some(({ from }) => from === exposedBy.nemesis) ?? false
     const hasWorkload = exposedBy.workloads?.includes(scenario.workload) ?? true
-    return { settings, guarantee, instead, couldShow: hasWorkload && (hasFault || hasPlan) }
+    const couldShow = hasWorkload && (hasFault || hasPlan)
+    return { settings, guarantee, instead, couldShow, ...(promised === 'unspecified' && { promised }) }
   })
   return inForce.length === 0 ? {} : { risks: { inForce, command: risksCommand(scenario, declared, RISKS) } }
 }

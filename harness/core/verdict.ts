@@ -33,6 +33,10 @@ export type Anomaly = {
   readonly isolation?: IsolationWitness
   /** The message, place and time of an assertion that failed in the user's plan or scenario. */
   readonly assertion?: FailedAssertion
+  /** The key of a compacted log's table that the anomaly is about. `key` names the log. */
+  readonly tableKey?: number
+  /** If the witness has a read of each replica, these are the invocations of those that show the anomaly. */
+  readonly wrongReads?: readonly number[]
   /** The details of a watch anomaly. */
   readonly watch?: WatchWitness
   /**

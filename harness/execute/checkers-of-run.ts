@@ -43,7 +43,8 @@ export function budgetOf({ searchSteps, searchBytes }: Scenario): Budget {
 }
 
 /** Returns the reader of the system's Raft log, or an empty object if ordeal cannot read that log. */
-export function raftLogOf(system: System): { readonly raftLog?: EvidenceReader } {
+export function raftLogOf(system: System, workload?: Workload): { readonly raftLog?: EvidenceReader } {
+  if (workload?.rewritesLogs) return {}
   if (system.runtime === 'containers') return system.raftLog === undefined ? {} : { raftLog: system.raftLog }
   const { raft } = system
   return raft === undefined ? {} : { raftLog: { read: readRaftLog, logged: (request) => raft.logged(request) } }

@@ -216,7 +216,7 @@ function createRun(
     store,
     check: (history, facts) =>
       compute(() => checkRun(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)), scenario)),
-    ...raftLogOf(system),
+    ...raftLogOf(system, workload),
     startedAt,
     versions: ownVersions(),
     replay: repeatCommand(scenario, displayPath(store.directory), familiesWithoutFile(run, plans)),

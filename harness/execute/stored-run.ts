@@ -32,7 +32,7 @@ export function judgeAgain(
   const { scenario, record } = run
   const workload = workloadNamed(scenario.workload)
   // The system is undefined if its plugin is not loaded.
-  const { raftLog } = system === undefined ? {} : raftLogOf(system)
+  const { raftLog } = system === undefined ? {} : raftLogOf(system, workload)
   // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
   const circumstances = record === undefined ? ofInterrupted(run) : circumstancesOf(record)

@@ -24,6 +24,7 @@ import { missedFaults } from './judge/missed-faults.ts'
 import { withNamedDamage } from './judge/missed-writes.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
+import { untestedSettings } from './judge/untested-settings.ts'
 import type { ServerFindings } from './servers/server-findings.ts'
 import type { Subject } from './subject.ts'
 
@@ -126,6 +127,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const warnings = [...idleCutWarnings(ended.faults), ...[...observed, seen].flatMap(({ warnings = [] }) => warnings)]
   const notChecked = [
     ...missed,
+    ...untestedSettings(subject, readBack, ended.faults),
     ...[seen.circumstances, seen.servers, ...observed].flatMap((each) => each?.notChecked ?? []),
   ]
   const fields: Partial<RunCircumstances> = {

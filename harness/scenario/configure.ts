@@ -44,8 +44,9 @@ export type Configured = {
 export function configure(system: System, options: ConfigOptions, place: Place, needed: Settings = {}): Configured {
   const { entries, set, ...paths } = readFiles(system, options, place.isAttached)
   const { files } = paths
-  if (!system.configuration || (Object.keys(files).length === 0 && !hasVendorSettings(set) && !place.project))
-    return { settings: set }
+  const isNeeded = system.configuration?.functionsWithSettings?.some((f) => place.functions.includes(f))
+  const isGiven = Object.keys(files).length > 0 || hasVendorSettings(set) || place.project !== undefined
+  if (!system.configuration || !(isGiven || isNeeded)) return { settings: set }
   const chosen = only(set, (name) => !selectorsOf(system, files).includes(name))
   const context = { ...place, upgradeTo: options.upgradeTo, files, entries, given: { ...valuesOf(entries), ...chosen } }
   const rules = system.configuration.rules(context)
@@ -136,6 +137,13 @@ function linesOf(entries: readonly ConfigEntry[]): string {
   const ranges = [...lines].map((line) => (lines.has(line - 1) ? (lines.has(line + 1) ? '' : `-${line}`) : `,${line}`))
   const count = `${entries.length} ${entries[0]?.noun ?? 'key'}${entries.length === 1 ? '' : 's'}`
   return `${count} at ${basename(entries[0]?.document.path ?? '')}:${ranges.join('').slice(1)}`
+}
+
+/** Returns the name of the workload that the user's files and settings call for, if the usual one cannot test them. */
+export function workloadCalledFor(system: System, options: TypedOptions): string | undefined {
+  if (system.configuration?.workloadFor === undefined) return undefined
+  const { entries, set } = readFiles(system, options, false)
+  return system.configuration.workloadFor({ ...valuesOf(entries), ...set })
 }
 
 /** Returns the number of servers and the version that the files state. */

@@ -25,7 +25,7 @@ import { workloadOfOption } from '../workloads/index.ts'
 import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { partsWithProducers, withClientRecovery } from './client-options.ts'
-import { type ConfigOptions, configure, resolveAll, statedBy } from './configure.ts'
+import { type ConfigOptions, configure, resolveAll, statedBy, workloadCalledFor } from './configure.ts'
 import { defaultFaults } from './default-faults.ts'
 import { defaultWorkload } from './default-workload.ts'
 import type { LoadedPlans } from './load-faults.ts'
@@ -60,8 +60,8 @@ export type RunningCluster = {
 export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
   const sweeps = isSweep(options.nemesis?.trim())
-  const workload =
-    options.workload === undefined ? defaultWorkload(system, sweeps) : workloadOfOption(system, options.workload)
+  const name = options.workload ?? workloadCalledFor(system, options)
+  const workload = name === undefined ? defaultWorkload(system, sweeps) : workloadOfOption(system, name)
   return partsWithService(
     partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer),
     options,

@@ -3,6 +3,7 @@
 import type { System } from '../contracts/system.ts'
 import type { Workload } from '../contracts/workload.ts'
 import { unknownName } from '../core/nearest.ts'
+import { compactedLog } from './compacted-log/compacted-log.ts'
 import { eventually } from './eventually/eventually.ts'
 import { fencedLock } from './fenced-lock.ts'
 import { leadership } from './leadership/leadership.ts'
@@ -44,6 +45,7 @@ export const WORKLOADS: readonly Workload[] = [
   atLeastOnceQueue,
   ...PRODUCER_WORKLOADS,
   failingConsumers,
+  compactedLog,
 ]
 
 /** Plugins join `WORKLOADS` later. */

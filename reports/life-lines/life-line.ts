@@ -4,10 +4,10 @@
  */
 
 /**
- * Among the kinds of step, `beside` is the delivery of a neighbouring message, `end` is the end of a consumer, and
- * `empty` is the state of the queue after the last drain.
+ * Among the kinds of step, `beside` is the delivery of a neighbouring message, `end` is the end of a consumer,
+ * `empty` is the state of the queue after the last drain, and `state` is what one replica has.
  */
-export type LifeStepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end' | 'empty'
+export type LifeStepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end' | 'empty' | 'state'
 
 /**
  * A `bad` step is impossible if the system keeps its guarantee. A `doubtful` step has an unknown outcome or is

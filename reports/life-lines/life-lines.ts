@@ -14,6 +14,7 @@ import { type LifeLines, MOST_LINES } from './life-line.ts'
 import { messageLine } from './messages.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
 import { type LogTimeline, logTimeline, recordLine } from './records.ts'
+import { tableKeyLine } from './table-keys.ts'
 
 /** These anomalies mean that a message was never delivered. */
 const LOSSES = new Set(['lost', 'lost-sent', 'missed'])
@@ -43,7 +44,8 @@ export function lifeLines({ scenario }: RunRecord, history: History, anomaly: An
     const log = cached(LOG_CACHE, history, anomaly.key, () => logTimeline(partWith(history, anomaly.key), anomaly.key))
     return first(recordsOf(ops, log, witness), (value) => recordLine(log, value, witness))
   }
-  return undefined
+  const line = tableKeyLine(history, anomaly, witness)
+  return line && { lines: [line], more: 0 }
 }
 
 function cached<Value>(cache: Cache<Value>, history: History, subject: unknown, read: () => Value): Value {

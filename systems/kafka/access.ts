@@ -51,6 +51,16 @@ export function idOf(target: string, number: number): number {
   return ACCESS.around(target).find((each) => each.number === number)?.id ?? number
 }
 
+/** Returns the id of the broker at `target`. In ordeal's own clusters, it advertises that very address. */
+export function idAt(target: string, brokers: ReadonlyMap<number, Broker>): number | undefined {
+  return ACCESS.at(target)?.id ?? [...brokers].find(([, { host, port }]) => `${host}:${port}` === target)?.[0]
+}
+
+export function nameOf(target: string, id: number): string {
+  const nodes = ACCESS.around(target)
+  return nodes.length === 0 ? `n${id}` : (nodes.find((each) => each.id === id)?.node.name ?? `broker ${id}`)
+}
+
 /** Returns the options that a client or a connection of @platformatic/kafka needs for this node. */
 export function accessOptions(target: string): Pick<ConnectionOptions, 'tls' | 'sasl' | 'context'> {
   const access = ACCESS.at(target)

@@ -13,12 +13,14 @@ import type { AsyncClient, ClientRequest, Completion } from '../../harness/contr
 import type { Settings } from '../../harness/contracts/options.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { PUT, READ_TABLE, TAKE_LEAD } from '../../harness/core/tables.ts'
 import { idOf } from './access.ts'
 import { codesIn, errorOf } from './error-codes.ts'
 import { classify, UNACKNOWLEDGED } from './outcomes.ts'
-import { polled } from './records.ts'
+import { type Payload, polled } from './records.ts'
 import { type Library, senderOf } from './sender.ts'
 import { type Batch, brokerAt, ProducerSession, type Sender, type SessionOptions } from './session.ts'
+import { readTable, takeLead } from './tables.ts'
 import { createTopic } from './topics.ts'
 
 const OFFSET_OUT_OF_RANGE = 1
@@ -83,8 +85,10 @@ class KafkaClient implements AsyncClient {
 
   #carryOut(log: string, request: ClientRequest, stage: Stage): Promise<Completion> {
     const { f, value } = request
-    if (f === 'leader') return this.#leader(log, value)
+    if (f === 'leader') return this.#query(value, async (open) => [...(await open.session.leadership(log))])
     if (f === 'create') return this.#create(log, value, stage)
+    if (f === READ_TABLE) return this.#query(value, (open) => readTable(open.session, open.target, log))
+    if (f === TAKE_LEAD) return this.#query(value, (open) => takeLead(open.session, open.target, log))
     return f === 'poll' ? this.#poll(log, value, stage) : this.#send(log, request, stage)
   }
 
@@ -93,8 +97,8 @@ class KafkaClient implements AsyncClient {
     return this.#open
   }
 
-  async #send(log: string, { value, window }: ClientRequest, stage: Stage): Promise<Completion> {
-    invariant(typeof value === 'number' && Number.isSafeInteger(value), 'a log holds integers')
+  async #send(log: string, { f, value, window }: ClientRequest, stage: Stage): Promise<Completion> {
+    invariant(f === PUT || Number.isSafeInteger(value), 'a log holds integers')
     const { session, sender } = this.#current()
     try {
       await session.leader(log)
@@ -104,7 +108,7 @@ class KafkaClient implements AsyncClient {
     }
     if (stage.isLate) return { type: 'fail', value, error: { code: 'NO_LEADER', message: 'known too late to send' } }
     stage.maySend = true
-    const values = window?.values ?? [value]
+    const values = window?.values ?? [value as Payload]
     let place = 0
     const outcomes = await Promise.all(
       sender.send(log, values).map((batch) => {
@@ -118,7 +122,7 @@ class KafkaClient implements AsyncClient {
   }
 
   async #outcomeOf(batch: Batch, acknowledge: (results: readonly Json[]) => void): Promise<Completion> {
-    const value = batch.values[0] as number
+    const value = batch.values[0] as Payload
     try {
       const offset = await batch.offset
       if (!this.#isAnswered) return { type: 'info', value, error: { code: UNACKNOWLEDGED, message: 'sent' } }
@@ -143,9 +147,10 @@ class KafkaClient implements AsyncClient {
     }
   }
 
-  async #leader(log: string, value: Json): Promise<Completion> {
+  /** These requests change no record, so any error is a failure. */
+  async #query(value: Json, ask: (open: Open) => Promise<Json>): Promise<Completion> {
     try {
-      return { type: 'ok', value: [...(await this.#current().session.leadership(log))] }
+      return { type: 'ok', value: await ask(this.#current()) }
     } catch (error) {
       return { type: 'fail', value, error: errorOf(error, 'NO_LEADER') }
     }

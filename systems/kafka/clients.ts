@@ -1,12 +1,13 @@
 /** Opens the client of one Kafka node, and passes each operation to the code that carries it out with the chosen library. */
 
 import { randomUUID } from 'node:crypto'
-import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.ts'
+import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { LiveCluster } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { within } from '../../harness/contracts/within.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { PUT_ATOMICALLY, type TableTransaction } from '../../harness/core/tables.ts'
 import { ACCESS } from './access.ts'
 import { openClient } from './client.ts'
 import { FetchingConsumer, FollowingConsumer } from './consumers.ts'
@@ -61,6 +62,18 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
     })
     return own
   }
+  const putAtomically = async ({ key = '', value }: ClientRequest, deadlineMs: number): Promise<Completion> => {
+    const { records, ending, isLast } = value as TableTransaction
+    const steps = [...records.map((record) => ['send', key, record]), ...(ending ? [[ending]] : [])]
+    const completion = await stepClient(undefined).invoke({ f: 'txn', value: steps }, deadlineMs)
+    // An id stays in use unless its transaction has ended, so that the next producer can fence an open one.
+    if (isLast && (completion.type === 'ok' || completion.error?.code === 'ABORTED')) {
+      void own?.close()
+      own = number = undefined
+    }
+    if (completion.type !== 'ok') return { ...completion, value }
+    return { type: 'ok', value: (completion.value as readonly Json[][]).map(([, , stored]) => stored as Json) }
+  }
   const create = async (log: string, deadlineMs: number): Promise<void> => {
     await ensureTopic(brokerAt(target).host, log, settings, deadlineMs)
     created.add(log)
@@ -81,6 +94,7 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
           return { type: 'fail', value: request.value, error: errorOf(error, 'NO_LEADER') }
         }
       }
+      if (request.f === PUT_ATOMICALLY) return putAtomically(request, deadlineMs)
       if (!hasSteps(request)) return plain.invoke(request, deadlineMs)
       const value = renamed(request.value, (word) => (WORDS.includes(word) ? word : prefix + word))
       const completion = await stepClient(request.key).invoke({ f: request.f, value }, deadlineMs)

@@ -3,9 +3,11 @@
 import type { ConfigContext, ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { NOT_READ, settingsOf } from '../../harness/core/configuration.ts'
+import { READ_TABLE } from '../../harness/core/tables.ts'
 import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security } from '../config-rules.ts'
 import { isOfSpring, PROFILES } from '../spring.ts'
 import { unwrapClient } from './client-files.ts'
+import { COMPACTED_LOG, compactionRules, compactionSettings, isCompacted, untestedAbsence } from './compaction.ts'
 import { FAILOVER_KEYS } from './container.ts'
 import { risks } from './promises.ts'
 import { OF_LIBRDKAFKA, safety } from './safety.ts'
@@ -48,7 +50,6 @@ const RULES: readonly ConfigRule[] = [
   rule('not applied', 'client', '*serializer *.class *.classes *.reporters partition.assignment.strategy', PLUGIN),
   rule('replaced', 'client', '*.id auto.commit* auto.offset.reset allow.auto.create.topics', BY_WORKLOAD),
   UNKNOWN_TO_CLIENTS,
-  { kind: 'refused', matches: /cleanup\.policy=.*compact/, reason: 'the workloads expect a log to keep every record' },
   integers('*.ms *.bytes *.size *.memory *.records *.connection *.retries *.replicas *.replication.factor'),
 ]
 
@@ -74,6 +75,7 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
   return [
     autoCommit,
     ...RULES,
+    ...compactionRules(context),
     ...(clientOf(context) === 'java' ? [] : [allBut('client', OF_ALL_CLIENTS, 'only client=java takes it')]),
     ...(context.functions.includes('txn')
       ? []
@@ -185,7 +187,13 @@ export const configuration: Configurable = {
   ],
   ofServers: [...new Set(OF_SERVERS.map(({ setting }) => setting)), 'eligible-leaders', 'heap', 'upgrade'],
   defaults,
-  safety: (context) => safety(context, hasClient(context) || context.entries.some(isOfSpring)),
+  safety: (context) => [
+    ...safety(context, hasClient(context) || context.entries.some(isOfSpring)),
+    ...compactionSettings(context),
+  ],
+  functionsWithSettings: [READ_TABLE],
+  workloadFor: (given) => (isCompacted(given) ? COMPACTED_LOG : undefined),
+  untested: untestedAbsence,
   shortened,
   mayMatter: MAY_MATTER,
   risks,

@@ -85,3 +85,24 @@ export const LOST_COORDINATOR: Exposure = {
 
 /** By default Kafka first looks for old segments 30 s after its start, and then every five minutes. */
 export const OLD_SEGMENTS: Exposure = { ...LOSS, nemesis: steps('wait: 40s'), faults: [] }
+
+export const COMPACTION_DAMAGE: readonly string[] = [
+  'deleted-key-returned',
+  'aborted-read',
+  'stuck-consumer',
+  'states-differ',
+]
+
+/** The leader must drop the follower from the replicas in sync, which may take 9 s, and must then clean the log twice. */
+const CLEANING_MS = 15_000
+
+export function absentReplica(retentionMs: number): Exposure {
+  const hasKeys = 'when: { operation: { f: put, type: ok, nth: 200 } }, within: 2m'
+  return {
+    nemesis: steps(`${hasKeys}, kill: follower, for: ${retentionMs + CLEANING_MS}ms`, 'await-sync: all, within: 2m'),
+    workload: 'compacted-log',
+    workloads: ['compacted-log'],
+    faults: INTERRUPTIONS,
+    anomalies: COMPACTION_DAMAGE,
+  }
+}

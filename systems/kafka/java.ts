@@ -16,7 +16,7 @@ import {
   REQUEST_MS,
   type TransactionOptions,
 } from './library.ts'
-import { writtenValue } from './records.ts'
+import { type Payload, textsOf, writtenValue } from './records.ts'
 import { LONG_MS, RETRIES, RETRY_AFTER_MS, type Sender, type SessionOptions } from './session.ts'
 
 type Config = { readonly [name: string]: string | number | boolean }
@@ -119,7 +119,7 @@ export function javaSender(program: ClientProgram, target: string, options: Sess
       values.map((value) => ({
         values: [value],
         offset: client
-          .call('send', { log, value: String(value) })
+          .call('send', { log, ...textsOf(value) })
           .then((offset) => (Number(offset) < 0 ? undefined : Number(offset))),
       })),
     close: () => client.close(),
@@ -162,7 +162,7 @@ export function javaLibrary(
 }
 
 class JavaProducer extends JavaClient implements Producer {
-  readonly #key: string | null
+  readonly #key: string | undefined
   #isInitialized = false
 
   constructor(
@@ -183,7 +183,7 @@ class JavaProducer extends JavaClient implements Producer {
       },
       settings,
     )
-    this.#key = recordKey ?? null
+    this.#key = recordKey
   }
 
   async begin(): Promise<void> {
@@ -192,8 +192,8 @@ class JavaProducer extends JavaClient implements Producer {
     await this.call('begin')
   }
 
-  async send(log: string, value: number): Promise<number> {
-    return (await this.call('send', { log, key: this.#key, value: String(value) })) as number
+  async send(log: string, value: Payload): Promise<number> {
+    return (await this.call('send', { log, ...textsOf(value, this.#key) })) as number
   }
 
   async sendOffsets(offsets: Offsets, consumer: Consumer): Promise<void> {

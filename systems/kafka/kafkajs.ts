@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { Transaction } from 'kafkajs'
 import type { Follow } from './consumers.ts'
 import { type LibraryOptions, type Producer, REQUEST_MS, type TransactionOptions } from './library.ts'
+import { textsOf } from './records.ts'
 import { kafkajsClient } from './sender.ts'
 import { PARTITION } from './session.ts'
 
@@ -29,7 +30,7 @@ export function kafkajsProducer({ target, recordKey }: LibraryOptions, transacti
     },
     async send(topic, value) {
       await connect()
-      const messages = [{ partition: PARTITION, key: recordKey ?? null, value: String(value) }]
+      const messages = [{ partition: PARTITION, ...textsOf(value, recordKey) }]
       const [answer] = await (open ?? client).send({ topic, messages })
       return Number(answer?.baseOffset ?? -1)
     },

@@ -1,5 +1,6 @@
 /** The calls that transactions and consumer groups need from a client library. Every call rejects with the library's error. */
 import type { Json } from '../../harness/core/json.ts'
+import type { Payload } from './records.ts'
 
 /** For each topic, the offset of the next record to consume. */
 export type Offsets = { readonly [log: string]: number }
@@ -15,7 +16,7 @@ export interface Producer {
   /** Begins a transaction. The first call takes a new epoch, which fences earlier producers of the transactional id. */
   begin(): Promise<void>
   /** Resolves with the record's offset. */
-  send(log: string, value: number): Promise<number>
+  send(log: string, value: Payload): Promise<number>
   sendOffsets?(offsets: Offsets, consumer: Consumer): Promise<void>
   end(how: 'commit' | 'abort'): Promise<void>
   /** Drops the connections without ending the transaction, and never rejects. */

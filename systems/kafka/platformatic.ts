@@ -5,6 +5,7 @@ import { Consumer, Producer as LibraryProducer } from '@platformatic/kafka'
 import { accessOptions } from './access.ts'
 import type { Follow } from './consumers.ts'
 import { type LibraryOptions, type Producer, REQUEST_MS, type TransactionOptions } from './library.ts'
+import { bytesOf } from './records.ts'
 import { PARTITION } from './session.ts'
 
 const COMMON = { clientId: 'ordeal', autocreateTopics: true, connectTimeout: REQUEST_MS, retries: 10, retryDelay: 100 }
@@ -27,7 +28,6 @@ export function platformaticProducer(
       producerEpoch: -1,
     }),
   })
-  const key = recordKey === undefined ? {} : { key: Buffer.from(recordKey) }
   let open: Awaited<ReturnType<typeof client.beginTransaction>> | undefined
   let hasSent = false
   return {
@@ -37,7 +37,7 @@ export function platformaticProducer(
     },
     async send(topic, value) {
       hasSent = true
-      const messages = [{ topic, partition: PARTITION, value: Buffer.from(String(value)), ...key }]
+      const messages = [{ topic, partition: PARTITION, ...bytesOf(value, recordKey) }]
       const { offsets } = await (open === undefined ? client.send({ messages }) : open.send({ messages }))
       return Number(offsets?.[0]?.offset ?? -1)
     },

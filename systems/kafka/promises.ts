@@ -7,6 +7,7 @@
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { DAMAGE_FAULTS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
+import { shortDeleteRetention } from './compaction.ts'
 import * as exposures from './exposures.ts'
 
 const DESIGN = 'kafka.apache.org/documentation, "Design"'
@@ -209,7 +210,7 @@ export function risks(inForce: Settings): readonly PromiseRow[] {
       citation: `${REPLICATION}: with f+1 replicas, a topic can tolerate f failures, and these are stored in topics`,
     }),
   )
-  return [...shortRetentions(inForce), ...unreplicated]
+  return [...shortRetentions(inForce), ...shortDeleteRetention(inForce), ...unreplicated]
 }
 
 function shortRetentions(inForce: Settings): readonly PromiseRow[] {

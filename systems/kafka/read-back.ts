@@ -3,6 +3,7 @@ import { type Connection, describeConfigsV4, metadataV12 } from '@platformatic/k
 import type { ServerProbe } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { inPart, only, partOf, type ReadBack } from '../../harness/core/configuration.ts'
+import { isCompacted, RETENTION } from './compaction.ts'
 import { withConnection } from './status.ts'
 import { createTopic } from './topics.ts'
 
@@ -57,7 +58,8 @@ async function ofNewTopic(connection: Connection, run: string, settings: Setting
     deadlineMs: DEADLINE_MS,
     onlyValidates: true,
   })
-  const shown = only(valuesOf(topics[0]?.configs ?? []), (key) => ALWAYS.test(key) || `topic.${key}` in settings)
+  const matters = (key: string) => ALWAYS.test(key) || (key === RETENTION && isCompacted(settings))
+  const shown = only(valuesOf(topics[0]?.configs ?? []), (key) => matters(key) || `topic.${key}` in settings)
   if (Object.keys(shown).length === 0) throw new Error('this user may not describe the settings of topics')
   return inPart('topic', { ...shown, 'replication.factor': String(topics[0]?.replicationFactor) })
 }

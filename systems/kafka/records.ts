@@ -1,6 +1,7 @@
 /** Converts the response to a Kafka Fetch request into the value of a poll. */
 import type { fetchV12, KafkaRecord } from '@platformatic/kafka'
 import type { Json } from '../../harness/core/json.ts'
+import type { KeyedRecord } from '../../harness/core/tables.ts'
 
 /** This bit in a batch's attributes marks a control batch, which holds a transaction marker and no client records. */
 const CONTROL = 0x20
@@ -62,4 +63,23 @@ export function writtenValue(bytes: Buffer | string | null): Json {
   const text = bytes === null ? 'null' : bytes.toString()
   const number = Number(text)
   return /^[1-9][0-9]*$/.test(text) && Number.isSafeInteger(number) ? number : text
+}
+
+/** A workload sends a value alone, or with a key. */
+export type Payload = number | KeyedRecord
+
+/** `usualKey` is the key of a payload that has none. */
+export function textsOf(
+  payload: Payload,
+  usualKey?: string,
+): { readonly key: string | null; readonly value: string | null } {
+  if (typeof payload === 'number') return { key: usualKey ?? null, value: String(payload) }
+  const [key, value] = payload
+  return { key: String(key), value: value === null ? null : String(value) }
+}
+
+/** @platformatic/kafka sends a missing key or value as null. */
+export function bytesOf(payload: Payload, usualKey?: string): { readonly key?: Buffer; readonly value?: Buffer } {
+  const { key, value } = textsOf(payload, usualKey)
+  return { ...(key !== null && { key: Buffer.from(key) }), ...(value !== null && { value: Buffer.from(value) }) }
 }

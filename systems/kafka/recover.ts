@@ -8,6 +8,7 @@
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
 import type { StuckNode } from '../../harness/core/results/liveness.ts'
+import { PUT } from '../../harness/core/tables.ts'
 import { openClient } from './client.ts'
 import { CLIENT_PORT, inSyncNeeded } from './container.ts'
 import { errorOf } from './error-codes.ts'
@@ -68,14 +69,15 @@ async function unanswered(
 ): Promise<StuckNode | undefined> {
   if (leader === undefined) return undefined
   const client = openClient(`${leader.address}:${CLIENT_PORT}`, PROBE)
-  const request = log === READY_LOG ? { f: 'send', value: 1 } : { f: 'poll', value: 'beginning' }
+  // The record has a key, because the brokers may compact every topic.
+  const request = log === READY_LOG ? { f: PUT, value: [0, 1] } : { f: 'poll', value: 'beginning' }
   try {
     const { type, error } = await client.invoke({ ...request, key: log }, deadlineMs)
     // Only a leader that serves can say that the start of its log was deleted.
     if (type === 'ok' || error?.code === 'OFFSET_OUT_OF_RANGE') return undefined
     return {
       node: leader.name,
-      reason: `a ${request.f} on log ${log}, which it leads, got no answer: ${error?.message ?? type}`,
+      reason: `a ${request.f === PUT ? 'send' : 'poll'} on log ${log}, which it leads, got no answer: ${error?.message ?? type}`,
     }
   } finally {
     await client.close()

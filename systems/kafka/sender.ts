@@ -9,6 +9,7 @@ import { Kafka, type KafkaConfig, logLevel, type SASLOptions } from 'kafkajs'
 import { invariant } from '../../harness/core/errors.ts'
 import { ACCESS, reachable } from './access.ts'
 import { javaSender } from './java.ts'
+import { textsOf } from './records.ts'
 import {
   brokerAt,
   LONG_MS,
@@ -40,7 +41,7 @@ export function senderOf(library: Library, session: ProducerSession, target: str
       const size = options.idempotent ? all.length : Math.max(BATCH_MIN, Math.ceil(all.length / REQUESTS_IN_FLIGHT))
       return Array.from({ length: Math.ceil(all.length / size) }, (_, batch) => {
         const values = all.slice(batch * size, (batch + 1) * size)
-        return { values, offset: session.send(log, ...values.map((value) => Buffer.from(String(value)))) }
+        return { values, offset: session.send(log, ...values) }
       })
     },
     close: async () => {},
@@ -100,7 +101,7 @@ function kafkajsSender(target: string, { acks, idempotent, retries, via }: Sessi
     },
     // kafkajs promises no order between concurrent calls, so a window is one batch.
     send(log, values) {
-      const messages = values.map((value) => ({ partition: PARTITION, value: String(value) }))
+      const messages = values.map((value) => ({ partition: PARTITION, ...textsOf(value) }))
       const offset = producer
         .send({ topic: log, acks, messages })
         .then(([answer]) => (answer?.baseOffset === undefined ? undefined : Number(answer.baseOffset)))

@@ -44,7 +44,7 @@ export function serverView(target: string): ServerView {
         const led = await withRetries(() => session.leadership(log))
         return { value: null, isRight: (answer) => JSON.stringify(answer) === JSON.stringify(led) }
       }
-      if (f === 'poll') await withRetries(() => session.send(log, Buffer.from(String(value))))
+      if (f === 'poll') await withRetries(() => session.send(log, value as number))
       prepared.set(log, await recordsOf(log))
       if (f === 'poll') return { value: 'beginning', isRight: (seen) => isTheOnlyRecord(seen, value) }
       return { value, isRight: (answer) => Array.isArray(answer) && answer[1] === value }

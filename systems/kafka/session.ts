@@ -6,6 +6,7 @@
 import {
   type Broker,
   type CallbackWithPromise,
+  type ClusterPartitionMetadata,
   type Connection,
   createPromisifiedCallback,
   fetchV12,
@@ -16,6 +17,7 @@ import type { ClientProgram } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import { accessOptions, numberOf } from './access.ts'
+import { bytesOf, type Payload } from './records.ts'
 
 export type SessionOptions = {
   readonly acks: number
@@ -32,13 +34,13 @@ export type SessionOptions = {
 }
 
 /** `offset` is that of the first record. It is undefined if no acknowledgement was requested. */
-export type Batch = { readonly values: readonly number[]; readonly offset: Promise<number | undefined> }
+export type Batch = { readonly values: readonly Payload[]; readonly offset: Promise<number | undefined> }
 
 export interface Sender {
   /** Does the setup that sending needs. If this fails, no record was sent. */
   prepare(): Promise<void>
   /** Sends records in order, without waiting for one another. Returns the consecutive parts that succeed or fail as a whole. */
-  send(log: string, values: readonly number[]): readonly Batch[]
+  send(log: string, values: readonly Payload[]): readonly Batch[]
   /** Closes the sender and never rejects. */
   close(): Promise<void>
 }
@@ -95,23 +97,33 @@ export class ProducerSession {
     return broker
   }
 
-  /** Asks the node for a log's current leader in one request, bypassing the cache. Returns [node number, leader epoch]. */
+  /** Asks the node for a log's current leader. Returns [node number, leader epoch]. */
   async leadership(log: string): Promise<readonly [number, number]> {
+    const { leader, leaderEpoch } = await this.placement(log)
+    return [numberOf(this.#target, leader), leaderEpoch]
+  }
+
+  /** Asks the node for the ids of a log's leader and replicas in one request, and renews the cache. */
+  async placement(log: string): Promise<ClusterPartitionMetadata> {
     const { topics } = await this.#producer.metadata({ topics: [log], forceUpdate: true, retries: 0 })
     const partition = topics.get(log)?.partitions[PARTITION]
     if (partition === undefined || partition.leader < 0)
       throw new EnvironmentError('NO_LEADER', `the log ${log} has no leader now`)
-    return [numberOf(this.#target, partition.leader), partition.leaderEpoch]
+    return partition
+  }
+
+  async brokers(): Promise<ReadonlyMap<number, Broker>> {
+    return (await this.#producer.metadata({ topics: [], retries: 0 })).brokers
   }
 
   /**
    * Appends records and returns the first offset, or undefined if no acknowledgement was requested. Once `leader` has been
    * called, this sends a single Produce request.
    */
-  async send(log: string, ...values: readonly Buffer[]): Promise<number | undefined> {
+  async send(log: string, ...values: readonly Payload[]): Promise<number | undefined> {
     const { acks, idempotent } = this.#options
     const { offsets } = await this.#producer.send({
-      messages: values.map((value) => ({ topic: log, partition: PARTITION, value })),
+      messages: values.map((value) => ({ topic: log, partition: PARTITION, ...bytesOf(value) })),
       ...(!idempotent && { acks }),
     })
     const offset = offsets?.[0]?.offset

@@ -18,6 +18,7 @@ import { CodedError } from '../coded-error.ts'
 import { errorOf } from './error-codes.ts'
 import { TurnGate } from './gate.ts'
 import type { ClientMaker, Consumer, Offsets, Producer, TransactionOptions } from './library.ts'
+import type { Payload } from './records.ts'
 
 type Step = readonly [kind: string, ...rest: Json[]]
 
@@ -214,7 +215,7 @@ export class StepClient implements AsyncClient {
   }
 
   async #send(turn: Turn, step: Step, producer: Producer | undefined): Promise<Json> {
-    const [, log, value] = step as readonly [string, string, number]
+    const [, log, value] = step as readonly [string, string, Payload]
     const offset = await (producer === undefined
       ? turn.call(() => this.#sendPlain(log, value), true)
       : this.#gated(() => turn.call(() => producer.send(log, value))))
@@ -222,7 +223,7 @@ export class StepClient implements AsyncClient {
     return step.with(2, [offset < 0 ? null : offset, value]) as Json
   }
 
-  #sendPlain(log: string, value: number): Promise<number> {
+  #sendPlain(log: string, value: Payload): Promise<number> {
     this.#plainProducer ??= this.#library.producer()
     return this.#plainProducer.send(log, value)
   }

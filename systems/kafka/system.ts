@@ -6,8 +6,10 @@ import type { Combination, Refusal } from '../../harness/contracts/system-facts.
 import { assignmentsOf } from '../../harness/core/configuration.ts'
 import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
+import { PUT, PUT_ATOMICALLY, READ_TABLE, TAKE_LEAD } from '../../harness/core/tables.ts'
 import { JRE } from '../java/runtime.ts'
 import { isBefore } from '../version-order.ts'
+import { refusalOfCompaction } from './compaction.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, replicationRefusal } from './container.ts'
 import { kafkaRaftLog } from './files/raft-log.ts'
@@ -62,6 +64,10 @@ export const kafka: ContainerSystem = {
     'assign-from-beginning',
     'crash',
     'advance',
+    PUT,
+    PUT_ATOMICALLY,
+    READ_TABLE,
+    TAKE_LEAD,
   ],
   options,
   configuration,
@@ -138,6 +144,7 @@ function refuses(combination: Combination): Refusal | undefined {
     ofProducer(settings) ??
     ofSteps(combination) ??
     ofIdempotence(combination) ??
+    refusalOfCompaction(combination) ??
     (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes, isCompose, version))
   )
 }
@@ -190,6 +197,13 @@ function ofIdempotence({ settings, functions }: Combination): Refusal | undefine
     return {
       message: `the producers of transactions and groups are idempotent, which excludes ${excluded}`,
       hint: 'Leave out that setting, or test it with --workload log.',
+    }
+  // Here enable.idempotence applies only to the single records.
+  const ofAll = assignmentsOf(settings).find((each) => NOT_IDEMPOTENT.test(each) && !each.includes('idempotence'))
+  if (ofAll !== undefined && functions.includes(PUT_ATOMICALLY) && settings['transactions'] !== 'off')
+    return {
+      message: `the producers of transactions are idempotent, which excludes ${ofAll}`,
+      hint: 'Add --set transactions=off.',
     }
   if (settings['idempotent'] !== 'on') return undefined
   return {

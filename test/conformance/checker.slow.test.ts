@@ -120,6 +120,7 @@ for (const checker of CHECKERS) {
       'durable-commits',
       'availability',
       'producer',
+      'tables',
     ].includes(checker.name)
   )
     checkerLaws(checker)

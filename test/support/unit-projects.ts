@@ -42,6 +42,7 @@ const OWN_PROCESS = [
   'test/harness/run/servers/whole-runs.test.ts',
   'test/harness/run/closing/entries.test.ts',
   'test/harness/run/closing/leader-turns.test.ts',
+  'test/harness/workloads/compacted-log.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.
   'test/harness/cli/received-folders.slow.test.ts',

@@ -25,6 +25,7 @@ const KINDS = [
   { headline: 'An added element was lost from the set', names: ['lost-element'] },
   { headline: 'An accepted input was lost', names: ['lost-input'] },
   { headline: 'An effect that had been seen vanished', names: ['vanished-effect'] },
+  { headline: 'A deleted key came back', names: ['deleted-key-returned'] },
   { headline: 'A leader lacks a committed log entry', names: ['leader-lacks-committed-entry'] },
   { headline: 'A node removed a committed log entry', names: ['committed-entry-overwritten'] },
   { headline: 'A node’s commit index went back', names: ['commit-went-back'] },
@@ -116,6 +117,7 @@ const KINDS = [
     headline: 'The cluster did not recover',
     names: ['no-leader', 'no-write-served', 'no-read-served', 'logs-stay-different'],
   },
+  { headline: 'Consumers cannot reach the end of a log', names: ['stuck-consumer'] },
   { headline: 'The cluster stalled', names: ['majority-stalled'] },
   { headline: 'An outage lasted longer than its limit', names: ['long-outage'] },
 ] as const satisfies readonly AnomalyKind[]

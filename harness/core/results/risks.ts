@@ -1,4 +1,4 @@
-/** A risk is a setting in force that gives up a guarantee, and for which the system declares the run that exposes it. */
+/** A risk is a setting in force that gives up a guarantee or leaves it unspecified, and for which the system declares the run that exposes it. */
 import type { Declared, PromiseRow } from './declared.ts'
 
 /** These values of `--nemesis` try each risk with its plan, and run the same plans with the safe values. */
@@ -8,7 +8,10 @@ export const SAFE_RISKS = 'risks:safe'
 export type Risk = PromiseRow & Required<Pick<PromiseRow, 'instead' | 'exposedBy'>>
 
 export type RiskWarnings = {
-  readonly inForce: readonly (Pick<Risk, 'settings' | 'guarantee' | 'instead'> & { readonly couldShow: boolean })[]
+  readonly inForce: readonly (Pick<Risk, 'settings' | 'guarantee' | 'instead'> & {
+    readonly couldShow: boolean
+    readonly promised?: 'unspecified'
+  })[]
   /** The command that tries each of these risks. */
   readonly command: string
 }
@@ -32,13 +35,16 @@ export function risksIn(declared: Declared | undefined): readonly Risk[] {
 }
 
 export function isRisk(row: PromiseRow): row is Risk {
-  return row.promised === 'not promised' && row.instead !== undefined && row.exposedBy !== undefined
+  return row.promised !== 'promised' && row.instead !== undefined && row.exposedBy !== undefined
 }
 
 export function riskSentence({
   settings,
   guarantee,
   instead,
-}: Pick<Risk, 'settings' | 'guarantee' | 'instead'>): string {
-  return `${settings.join(' with ')} gives up “${guarantee}”. The safe value is ${instead}.`
+  promised,
+}: RiskWarnings['inForce'][number] | Risk): string {
+  const effect =
+    promised === 'unspecified' ? `relies on “${guarantee}”, which is not promised` : `gives up “${guarantee}”`
+  return `${settings.join(' with ')} ${effect}. The safe value is ${instead}.`
 }

@@ -109,8 +109,10 @@ export class Epilogue {
     this.#hasBegun = true
     if (this.#turns !== undefined && this.#hadFaults) {
       const obstacle = this.#obstacleToTurns
-      if (obstacle === undefined) yield* this.#turns.run(finalReads)
-      else this.#turns.notChecked.push(`Ordeal did not read each replica's own state, because ${obstacle}.`)
+      const elects = electionRequestOf(this.#subject)
+      if (obstacle !== undefined)
+        this.#turns.notChecked.push(`Ordeal did not read each replica's own state, because ${obstacle}.`)
+      else yield* elects ? this.#turns.runByRequest(elects, called, finalReads) : this.#turns.run(finalReads)
     }
     const writers = called.slice(0, scenario.concurrency).filter((node) => system?.onlyReads?.(node) !== true)
     const workers = writers.map((node) => called.indexOf(node))
@@ -123,6 +125,7 @@ export class Epilogue {
     const { skipsLeaderTurns, attached } = scenario
     const { leaders } = this.#parts
     if (skipsLeaderTurns) return 'the run has --skip-leader-turns'
+    if (electionRequestOf(this.#subject) !== undefined) return undefined
     if (attached !== undefined && attached.compose === undefined) return 'it did not start these servers'
     if (leaders?.canCutLinks !== true) return 'it cannot cut the links between these servers'
     return leaders.hasLeader || system?.reportsStatus ? undefined : 'it knew no leader in this run'
@@ -157,11 +160,16 @@ export class Epilogue {
 function hidesReplicas(subject: Subject, { hasLeader }: LeaderAccess): boolean {
   const { workload, system } = subject
   if (system === undefined || workload.closing?.repeatsReads !== true) return false
+  if (electionRequestOf(subject) !== undefined) return true
   const contents = system.runtime === 'sim' ? system.raft : (system.stateHashes ?? system.raftLog)
   // Ordeal infers the leader of a user's store only under some faults, so such a store may have one that this run does not know.
   const isUsers = system.runtime === 'containers' && system.plainValues === true
   const mayHaveLeader = hasLeader || system.reportsStatus === true || isUsers
   return contents === undefined && leaderFactsOf(subject, mayHaveLeader).failsOver
+}
+
+function electionRequestOf({ workload: { closing, schema } }: Subject): WorkloadClosing['elects'] {
+  return closing?.elects !== undefined && closing.elects.f in schema ? closing.elects : undefined
 }
 
 function newestLeader(spans: readonly TermSpan[]): string | undefined {

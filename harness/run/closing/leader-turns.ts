@@ -9,10 +9,13 @@
  *     n1 n3 | n2     the turn of n1
  *     n3 n2 | n1     the turn of n3
  *     n2 n1 | n3     the turn of n2
+ *
+ * Where a controller chooses the leader, as in Kafka, cuts cannot do that. The workload then has a request that elects a node.
  */
 import { separate } from '../../../nemesis/families/grudge.ts'
 import type { Task } from '../../conductor/ask.ts'
-import type { Generator } from '../../contracts/generator.ts'
+import type { ClientRequest } from '../../contracts/client.ts'
+import type { Generator, OpRequest } from '../../contracts/generator.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { valuesReadBy } from '../../core/history/keys-of-op.ts'
 import type { ClientOp, PhaseOp } from '../../core/history/op.ts'
@@ -65,6 +68,7 @@ export class LeaderTurns {
   /** The cut in force, and its majority. */
   #cut: { readonly fault: number; readonly side: readonly string[] } | undefined
   #reads: TurnReads | undefined
+  #answer: ClientOp | undefined
 
   constructor(parts: TurnParts, writes: FreshWrites) {
     this.#parts = parts
@@ -73,6 +77,7 @@ export class LeaderTurns {
 
   /** The caller passes each completion of the epilogue. */
   note(op: ClientOp): void {
+    this.#answer = op
     if (this.#reads === undefined) return
     const { isLate, errors } = this.#reads
     for (const [key] of valuesReadBy(op)) {
@@ -107,6 +112,25 @@ export class LeaderTurns {
     }
     yield* this.#asNemesis(this.#heal())
     this.node = undefined
+  }
+
+  /** Works like `run`, but elects each node with this request of the workload. */
+  *runByRequest(elects: ClientRequest, nodes: readonly string[], finalReads: () => Generator): Stages {
+    for (const node of nodes) {
+      this.node = node
+      const [worker] = this.#parts.workersAt(node)
+      const answer = worker === undefined ? undefined : yield* this.#untilAnswered({ ...elects, worker })
+      if (answer === undefined) this.#giveUp(node, '--concurrency leaves it without a client')
+      else if (answer.type !== 'ok') this.#giveUp(node, `it was not elected (${answer.error?.message})`)
+      else if (answer.value !== false) yield* this.#readAsLeader(node, finalReads)
+    }
+    this.node = undefined
+  }
+
+  *#untilAnswered(op: OpRequest): Stages<ClientOp | undefined> {
+    const untilNs = (yield single(op)) + Math.min(WITHIN_NS, this.#parts.patienceNs)
+    while (this.#answer?.type !== 'ok' && (yield sleep(PAUSE_NS.afterReads)) < untilNs) yield single(op)
+    return this.#answer
   }
 
   #giveUp(node: string, obstacle: string): void {
@@ -148,12 +172,11 @@ export class LeaderTurns {
     }
   }
 
-  /** Returns why the reads are incomplete, or undefined if they are not. */
-  *#read(node: string, finalReads: () => Generator): Stages<string | undefined> {
+  /** Repeats the final reads through this node. `waited` says how long that took, as in 'a wait of 3 s'. */
+  *#readAsLeader(node: string, finalReads: () => Generator): Stages<TurnReads & { readonly waited: string }> {
     const [reader] = this.#parts.workersAt(node)
     const reads: TurnReads = { isLate: new Map(), errors: new Map() }
-    const unreturned = () => reads.errors.keys().find((key) => this.#parts.isAcknowledged(key))
-    const waits = () => unreturned() !== undefined || reads.isLate.values().some(Boolean)
+    const waits = () => this.#unreturned(reads) !== undefined || reads.isLate.values().some(Boolean)
     const timeNs = yield mark({ phase: 'final', leader: node })
     const untilNs = timeNs + this.#parts.patienceNs
     // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
@@ -162,7 +185,16 @@ export class LeaderTurns {
     do yield onWorkers((worker) => worker === reader, finalReads().update(healed))
     while (waits() && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
     this.#reads = undefined
-    const waited = `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s`
+    return { ...reads, waited: `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s` }
+  }
+
+  #unreturned({ errors }: TurnReads): string | undefined {
+    return errors.keys().find((key) => this.#parts.isAcknowledged(key))
+  }
+
+  /** Returns why the reads are incomplete, or undefined if they are not. */
+  *#read(node: string, finalReads: () => Generator): Stages<string | undefined> {
+    const { waited, ...reads } = yield* this.#readAsLeader(node, finalReads)
     // Checkers of stale reads ask only for losses, but a replica must agree with the others in the end, as in the final reads.
     for (const [key, isLate] of reads.isLate)
       if (isLate && this.#parts.isSettled(key))
@@ -170,7 +202,7 @@ export class LeaderTurns {
           'replica-behind',
           `as the leader, ${node} still differed from the final reads on '${key}' after ${waited}`,
         )
-    const key = unreturned()
+    const key = this.#unreturned(reads)
     // A node that has lost its majority meanwhile is right to refuse, so it must commit once more.
     const followers = this.#cut?.side.filter((voter) => voter !== node) ?? []
     if (key === undefined || (yield* this.#commitOn([node, ...followers], followers)) !== undefined)

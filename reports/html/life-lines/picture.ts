@@ -103,6 +103,7 @@ export const SHAPES: Readonly<Record<Exclude<LifeStepKind, 'sent' | 'poll'>, (to
   bound: () => html`<path class="life-open" d="M0 -6L6 0L0 6L-6 0Z"/>`,
   delivery: (tone) =>
     html`<circle class="life-${tone}" r="6"/>${tone === 'bad' && html`<path class="life-on" d="M-3 -3L3 3M3 -3L-3 3"/>`}`,
+  state: (tone) => SHAPES.delivery(tone),
   beside: () => html`<circle class="life-open" r="4"/>`,
   end: () => html`<path class="life-cross" d="${CROSS}"/>`,
   empty: (tone) => html`<circle class="life-hollow-${tone}" r="7"/><path class="life-hollow-${tone}" d="M-5 5L5 -5"/>`,

@@ -63,6 +63,7 @@ const LEGEND_TEXT: Readonly<Record<LifeStepKind, string>> = {
   beside: 'another message, next to it',
   end: 'consumer ended',
   empty: 'queue empty, without it',
+  state: 'read of one replica',
 }
 
 function key({ lines: drawn, more }: LifeLines, { scale }: Scaled): Markup {

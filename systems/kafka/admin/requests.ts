@@ -45,7 +45,7 @@ export function adminAt(address: string): Admin {
   return {
     partitions: () => ask(partitionsOf),
     reassign: (assignments) => ask((connection) => reassign(connection, assignments)),
-    electPreferredLeaders: () => ask((connection) => electLeadersV2.async(connection)),
+    electPreferredLeaders: () => ask((connection) => electLeadersV2.async(connection, null)),
     features: () => ask(featuresOf),
     raise: (feature, maxVersionLevel) =>
       ask((connection) => {
@@ -80,6 +80,12 @@ function reassign(connection: Connection, assignments: readonly Assignment[]): P
   return alterPartitionReassignmentsV0.api.async(connection, CALL_MS, true, topics)
 }
 
+/** Gives one partition this order of replicas, and asks for the election of the first. */
+export async function electLeaderOf(connection: Connection, assignment: Assignment): Promise<void> {
+  await reassign(connection, [assignment])
+  await electLeadersV2.async(connection, [assignment])
+}
+
 /** Uses version 4 of ApiVersions, because version 3 leaves out the features that can be turned off. */
 async function featuresOf(connection: Connection): Promise<readonly Feature[]> {
   const { supportedFeatures = [], finalizedFeatures = [] } = await apiVersionsV4.api.async(connection, 'ordeal', '1')
@@ -90,16 +96,21 @@ async function featuresOf(connection: Connection): Promise<readonly Feature[]> {
   }))
 }
 
-const [ELECT_LEADERS, PREFERRED, ALL_PARTITIONS] = [43, 0, 0]
+const [ELECT_LEADERS, PREFERRED] = [43, 0]
 
-/** The library lacks this request (KIP-460). Its answer is not read, because the caller looks at who leads afterwards. */
-const electLeadersV2 = createAPI<[], void>(
+/**
+ * The library lacks this request (KIP-460). Null stands for all partitions. The answer is not read, because the caller looks at who leads
+ * afterwards.
+ */
+const electLeadersV2 = createAPI<[readonly Assignment[] | null], void>(
   ELECT_LEADERS,
   2,
-  () =>
+  (partitions: readonly Assignment[] | null) =>
     Writer.create()
       .appendInt8(PREFERRED)
-      .appendUnsignedVarInt(ALL_PARTITIONS)
+      .appendArray(partitions && [...partitions], (writer, { topic, index }) =>
+        writer.appendString(topic).appendArray([index], (inner, each) => inner.appendInt32(each), true, false),
+      )
       .appendInt32(CALL_MS)
       .appendTaggedFields(),
   () => {},

@@ -216,7 +216,9 @@ describe('the user’s settings', () => {
   })
 
   it('are refused in a file if they affect safety, in an edited scenario, and for the servers of a running cluster', () => {
-    expect(() => planned('kafka', { topicConfig: file('cleanup.policy=compact') })).toThrow('keep every record')
+    expect(() => planned('kafka', { topicConfig: file('cleanup.policy=compact'), workload: 'log' })).toThrow(
+      'keep every record',
+    )
     const edited = {
       ...planned('kafka', {}),
       settings: { client: 'java', 'client.bootstrap.servers': 'a.invalid:9092' },
@@ -327,7 +329,7 @@ describe('reading etcd’s settings back', () => {
 
 describe('the hint of a refused setting', () => {
   it.each([
-    ['kafka', 'log.cleanup.policy=compact', /override it with --set server.log.cleanup.policy=/],
+    ['kafka', 'log.cleanup.policy=compact,delete', /override it with --set server.log.cleanup.policy=/],
     ['rabbitmq', 'net_ticktime = 5\nmetadata_store = khepri', /remove it from a copy of the file\.$/],
   ])('offers --set only if another value would be accepted: %s', (system, text, hint) => {
     expect(() => planned(system, { serverConfig: file(text) })).toThrow(

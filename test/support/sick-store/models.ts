@@ -1,6 +1,7 @@
 /** What a correct store answers in each workload. A model has one function for each `f`, which gets the call and runs atomically. */
 import { isDeepStrictEqual } from 'node:util'
 import { log, logSteps, producerLog, producerQueue, pubsub, queue } from './broker-models.ts'
+import { compactedLog } from './compacted-log.ts'
 
 const LEADER_LEASE_MS = 500
 
@@ -148,4 +149,5 @@ export const MODELS = {
   'producer-log': producerLog,
   'producer-queue': producerQueue,
   'failing-consumers': queue,
+  'compacted-log': compactedLog,
 }

@@ -1,6 +1,7 @@
 /** For each workload, the ways in which a store can answer every request and still stand still. `gives` is the finding or anomaly that shows it. */
 import { dropsWrites } from './behaviours.ts'
 import { logSteps } from './broker-models.ts'
+import { tableOf } from './compacted-log.ts'
 
 const answers = (value, isMeant) => ({ answer: (call) => isMeant(call) && { value } })
 const stoppage = (what, behaviour, gives, options) => ({ what, behaviour, gives, options })
@@ -111,6 +112,16 @@ export const STOPPAGES = {
       'its group gets nothing',
       stuckMembers(() => true),
       'not-recovered',
+    ),
+  ],
+  'compacted-log': [
+    stoppage(
+      'consumers get no new record',
+      {
+        answer: ({ f, data, onset }) =>
+          f === 'read-table' && { value: { ...tableOf(onset.data), end: tableOf(data).end } },
+      },
+      'stuck-consumer',
     ),
   ],
   'producer-log': [

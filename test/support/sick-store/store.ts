@@ -9,7 +9,19 @@ import { revisionOf } from './models.ts'
 /** The store has its own idea of a write, so that a mistake in ordeal's cannot cancel itself out. */
 const WRITES = new Set([
   ...['write', 'w', 'cas', 'add', 'inc', 'remove', 'append', 'change', 'commit'],
-  ...['push', 'enqueue', 'publish', 'emit', 'send', 'acquire', 'release', 'grant', 'keep-alive'],
+  ...[
+    'push',
+    'enqueue',
+    'publish',
+    'emit',
+    'send',
+    'acquire',
+    'release',
+    'grant',
+    'keep-alive',
+    'put',
+    'put-atomically',
+  ],
 ])
 const STREAM_MS_MAX = 300
 

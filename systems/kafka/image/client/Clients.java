@@ -88,7 +88,7 @@ public class Clients {
         case "init" -> producer.initTransactions();
         case "begin" -> producer.beginTransaction();
         case "send" -> {
-          var record = new ProducerRecord<>(request.get("log").asText(), 0, request.path("key").textValue(), request.get("value").asText());
+          var record = new ProducerRecord<>(request.get("log").asText(), 0, request.path("key").textValue(), request.path("value").textValue());
           // The thread does not wait, so that further records can join the batch.
           var offset = new CompletableFuture<Long>();
           producer.send(record, (stored, error) -> {

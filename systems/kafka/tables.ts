@@ -1,0 +1,53 @@
+/** Reads a compacted topic as a table, and makes a replica its leader. */
+import type { KafkaRecord } from '@platformatic/kafka'
+import { until } from '../../harness/contracts/until.ts'
+import type { Table, TableRow } from '../../harness/core/tables.ts'
+import { idAt, nameOf } from './access.ts'
+import { electLeaderOf } from './admin/requests.ts'
+import { recordsFrom } from './records.ts'
+import { fetchFrom, PARTITION, type ProducerSession } from './session.ts'
+
+/** A broker learns of an election from the metadata log, a little after the controller has answered. */
+const ELECTION = { tries: 10, everyMs: 100 }
+
+/** Reads all from one broker, which is the leader when the read begins. Its own last stable offset says when the table is complete. */
+export async function readTable(session: ProducerSession, target: string, log: string): Promise<Table> {
+  const { leader } = await session.placement(log)
+  const connection = await session.connection(await session.leader(log))
+  const rows = new Map<number, TableRow>()
+  let records = 0
+  for (let offset = 0; ; ) {
+    const answer = await fetchFrom(connection, { log, partition: PARTITION, offset, readCommitted: true })
+    const { next, records: found } = recordsFrom(offset, answer, (record) => record)
+    for (const [at, { key, value }] of found)
+      if (value === null) rows.delete(numberIn(key))
+      else rows.set(numberIn(key), [numberIn(key), numberIn(value), at])
+    records += found.length
+    if (next === offset || next >= answer.lastStableOffset) {
+      const sorted = [...rows.values()].sort(([a], [b]) => a - b)
+      return { replica: nameOf(target, leader), next, end: Number(answer.highWatermark), records, rows: sorted }
+    }
+    offset = next
+  }
+}
+
+/** Bytes that no client can have sent become NaN, which breaks the schema. */
+function numberIn(bytes: KafkaRecord['key']): number {
+  return /^\d+$/.test(String(bytes)) ? Number(String(bytes)) : Number.NaN
+}
+
+/** Makes the node at `target` the preferred leader of this topic alone, and has it elected. It resolves with false if it has no replica. */
+export async function takeLead(session: ProducerSession, target: string, log: string): Promise<boolean> {
+  const id = idAt(target, await session.brokers())
+  const { leader, replicas } = await session.placement(log)
+  if (id === undefined || !replicas.includes(id)) return false
+  if (leader === id) return true
+  const connection = await session.connection(await session.leader(log))
+  await electLeaderOf(connection, {
+    topic: log,
+    index: PARTITION,
+    replicas: [id, ...replicas.filter((each) => each !== id)],
+  })
+  if (await until(ELECTION, async () => (await session.placement(log)).leader === id)) return true
+  throw new Error(`${nameOf(target, id)} did not become the leader of ${log}`)
+}

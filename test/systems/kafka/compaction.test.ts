@@ -1,0 +1,83 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { declaredBy } from '../../../harness/contracts/declared-by.ts'
+import { riskSentence, risksIn } from '../../../harness/core/results/risks.ts'
+import { untestedSettings } from '../../../harness/run/judge/untested-settings.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
+import { kafka } from '../../../systems/kafka/system.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
+
+const planned = (options) => scenarioFromOptions({ system: 'kafka', ...options }, 1)
+const compacted = (...set) => planned({ workload: 'compacted-log', set })
+
+function file(text) {
+  const path = join(temporaryFolder(), 'my.properties')
+  writeFileSync(path, text)
+  return path
+}
+
+describe('a compacted topic', () => {
+  it.each([
+    ['--set', () => ({ set: ['topic.cleanup.policy=compact'] })],
+    ["a topic's file", () => ({ topicConfig: file('cleanup.policy=compact') })],
+    ["a broker's file", () => ({ serverConfig: file('log.cleanup.policy=compact') })],
+  ])('in %s chooses the workload', (_, options) => {
+    expect(planned(options()).workload).toBe('compacted-log')
+  })
+
+  it("is decided by the topic's policy, and not by the broker's", () => {
+    const set = ['server.log.cleanup.policy=delete', 'topic.cleanup.policy=compact']
+    expect(planned({ set }).workload).toBe('compacted-log')
+    expect(planned({ set: ['topic.cleanup.policy=delete'] }).workload).toBe('log')
+  })
+
+  it.each([
+    [{ set: ['topic.cleanup.policy=compact,delete'] }, 'deleted segments'],
+    [{ set: ['topic.cleanup.policy=compact'], workload: 'log' }, 'keep every record'],
+    [{ set: ['topic.cleanup.policy=delete'], workload: 'compacted-log' }, 'needs a compacted topic'],
+    [{ set: ['client.retries=0'], workload: 'compacted-log' }, 'transactions are idempotent'],
+  ])('is refused with %j', (options, message) => {
+    expect(() => planned(options)).toThrow(message)
+  })
+
+  it('is cleaned often, and the result says which values ordeal chose', () => {
+    const { settings, configuration } = compacted()
+    expect(settings).toMatchObject({ 'topic.cleanup.policy': 'compact', 'server.log.cleaner.backoff.ms': '500' })
+    expect(settings).not.toHaveProperty(['topic.delete.retention.ms'])
+    const origin = expect.stringContaining("Kafka's default is 7 days")
+    expect(configuration.safety).toContainEqual(expect.objectContaining({ name: 'topic.segment.ms', origin }))
+  })
+
+  it.each(['topic.segment.ms=9000', 'server.log.roll.ms=9000', 'server.log.roll.hours=9'])('keeps %s', (given) => {
+    const rolls = Object.entries(compacted(given).settings).filter(([name]) => /segment\.ms|log\.roll/.test(name))
+    expect(rolls).toEqual([given.split('=')])
+  })
+})
+
+describe('the retention of tombstones', () => {
+  const risksOf = (...set) => risksIn(declaredBy({ system: kafka }, compacted(...set)))
+
+  it.each(['topic.delete.retention.ms=1000', 'server.log.cleaner.delete.retention.ms=1000'])(
+    'is a risk with %s',
+    (given) => {
+      const [risk] = risksOf(given)
+      expect(risk.exposedBy.nemesis).toContain('kill: follower, for: 16000ms')
+      expect(riskSentence(risk)).toMatch(/^topic.delete.retention.ms=1000 relies on .* which is not promised/)
+    },
+  )
+
+  it("is no risk at Kafka's default, or if the topic overrides the broker", () => {
+    expect(risksOf()).toEqual([])
+    expect(risksOf('server.log.cleaner.delete.retention.ms=1', 'topic.delete.retention.ms=3600000')).toEqual([])
+  })
+
+  it.each([
+    [4, 1],
+    [6, 0],
+  ])('is named as untested if it exceeds the longest fault (%i s)', (seconds, count) => {
+    const subject = { system: kafka, scenario: compacted('topic.delete.retention.ms=5000') }
+    const faults = [{ phases: { applied: 1e9, healed: (1 + seconds) * 1e9 } }, { phases: {} }]
+    expect(untestedSettings(subject, undefined, faults)).toHaveLength(count)
+  })
+})
