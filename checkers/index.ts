@@ -23,6 +23,7 @@ import { setFull } from './set-full/set-full.ts'
 import { stats } from './stats.ts'
 import { tables } from './tables/tables.ts'
 import { termChecker } from './terms/terms.ts'
+import { topologyChecker } from './topology/topology.ts'
 import { queueOrder } from './total-queue/queue-order.ts'
 import { totalQueue } from './total-queue/total-queue.ts'
 import { watchChecker } from './watch/watch.ts'
@@ -55,6 +56,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   producer,
   termChecker,
   tables,
+  topologyChecker,
 ]
 
 /** All checkers: the built-in ones, and those that plugins add when they are loaded. */

@@ -9,6 +9,7 @@ import type { LogRules } from '../core/log-pattern.ts'
 import type { Moments } from '../core/plan/aimed.ts'
 import type { PromiseRow } from '../core/results/declared.ts'
 import type { Roles } from '../core/roles.ts'
+import type { ObjectKind } from '../core/topology.ts'
 import type { Variations } from '../core/variations.ts'
 import type { Configurable } from './configurable.ts'
 import type { KnownBug } from './known-bug.ts'
@@ -110,6 +111,8 @@ export type SystemFacts = {
   readonly readsMayBeOld?: (settings: Settings) => boolean
   /** The system's word for a log of records, such as 'topic'. Reports use it in their example. */
   readonly logNoun?: string
+  /** The kinds of object that the workload `topology` makes. The first must have a leader, if faults are to find one. */
+  readonly objectKinds?: readonly ObjectKind[]
   /** If set, one log orders all writes and compare-and-sets, even refused ones, and all keys share its counter of revisions. */
   readonly hasOneLog?: true
   /** Returns whether the broker may confirm a queue binding before every node routes by it. The default is false. */

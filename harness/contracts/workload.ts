@@ -9,6 +9,7 @@ import type { Json } from '../core/json.ts'
 import type { Random } from '../core/random.ts'
 import type { Retirement } from '../core/retirement.ts'
 import type { CheckerName, ModelName } from '../core/shipped-names.generated.ts'
+import type { ObjectKind } from '../core/topology.ts'
 import type { ClientRequest } from './client.ts'
 import { optionsOfSystem, type Placed } from './file-system.ts'
 import type { Generator } from './generator.ts'
@@ -51,6 +52,8 @@ export type WorkloadContext = {
   readonly readers?: number
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
+  /** The kinds of object that the system's client can make. */
+  readonly objectKinds?: readonly ObjectKind[]
 }
 
 /** How much disk and memory a workload needs. The shipped figures were measured on healthy runs, and rounded up. */

@@ -4,7 +4,7 @@ export type SystemName = 'raft-kv' | 'txn-kv' | 'bully' | 'ring' | 'raft-electio
 export type WorkloadName = 'register' | 'set' | 'queue' | 'pubsub' | 'log' | 'log-transactions' | 'exactly-once' | 'watch' | 'append'
   | 'rw-register' | 'bank' | 'long-fork' | 'leadership' | 'lease' | 'fenced-lock' | 'plain-register' | 'counter' | 'plain-set' | 'plain-queue'
   | 'stack' | 'list' | 'lock' | 'eventually' | 'at-least-once-queue' | 'producer-log' | 'producer-queue' | 'failing-consumers' | 'compacted-log'
-  | (string & {})
+  | 'topology' | (string & {})
 export type NemesisName = 'all' | 'none' | 'kill' | 'pause' | 'power' | 'restart-storm' | 'rolling-restart' | 'partition' | 'halves' | 'bridge'
   | 'majorities-ring' | 'minority-third' | 'one-way' | 'client-cut' | 'client-stall' | 'client-reset' | 'cpu' | 'packet' | 'netem' | 'rate' | 'clock'
   | 'clock-jump' | 'wall-jump' | 'wall-drift' | 'wall-strobe' | 'disk' | 'transfer' | 'members' | 'lying-disk' | 'bit-flip' | 'upgrade'
@@ -24,7 +24,8 @@ export type ScenarioName = 'all' | 'leader-crash-after-commit' | 'power-loss-aft
   | (string & {})
 export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'set-full' | 'total-queue' | 'queue-order' | 'pubsub'
   | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'durable-commits' | 'stats'
-  | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | 'terms' | 'tables' | (string & {})
+  | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | 'terms' | 'tables' | 'topology'
+  | (string & {})
 export type ModelName = 'register' | 'cas-register' | 'versioned-register' | 'multi-register' | 'list-append' | 'mutex' | 'owner-mutex'
   | 'reentrant-mutex' | 'fenced-mutex' | 'kv' | 'counter' | 'set' | 'fifo-queue' | 'unordered-queue' | 'stack' | 'priority-queue' | 'append-log'
   | (string & {})

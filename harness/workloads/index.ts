@@ -20,6 +20,7 @@ import { pubsub } from './pubsub/pubsub.ts'
 import { failingConsumers, queue } from './queue/queue.ts'
 import { register } from './register.ts'
 import { set } from './set.ts'
+import { topology } from './topology/topology.ts'
 import { bank, longFork } from './transactions/key-groups.ts'
 import { append, rwRegister } from './transactions/random-statements.ts'
 import { watch } from './watch/watch.ts'
@@ -46,6 +47,7 @@ export const WORKLOADS: readonly Workload[] = [
   ...PRODUCER_WORKLOADS,
   failingConsumers,
   compactedLog,
+  topology,
 ]
 
 /** Plugins join `WORKLOADS` later. */

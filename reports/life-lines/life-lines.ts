@@ -8,10 +8,12 @@ import type { ClientOp } from '../../harness/core/history/op.ts'
 import { partWith } from '../../harness/core/history/parts.ts'
 import { fieldsIn } from '../../harness/core/json.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { READ_OBJECT } from '../../harness/core/topology.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf } from '../operation-view.ts'
 import { type LifeLines, MOST_LINES } from './life-line.ts'
 import { messageLine } from './messages.ts'
+import { objectLine } from './objects.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
 import { type LogTimeline, logTimeline, recordLine } from './records.ts'
 import { tableKeyLine } from './table-keys.ts'
@@ -44,7 +46,7 @@ export function lifeLines({ scenario }: RunRecord, history: History, anomaly: An
     const log = cached(LOG_CACHE, history, anomaly.key, () => logTimeline(partWith(history, anomaly.key), anomaly.key))
     return first(recordsOf(ops, log, witness), (value) => recordLine(log, value, witness))
   }
-  const line = tableKeyLine(history, anomaly, witness)
+  const line = (has(READ_OBJECT) ? objectLine : tableKeyLine)(history, anomaly, witness)
   return line && { lines: [line], more: 0 }
 }
 

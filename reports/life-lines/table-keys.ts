@@ -11,11 +11,9 @@ import {
 } from '../../harness/core/tables.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { counted } from '../format.ts'
-import { fewest, type LifeLine, type LifeStep } from './life-line.ts'
+import type { LifeLine, LifeStep } from './life-line.ts'
 import { type LifeOperation, named, operationsNamed, outcomeText, whoOf } from './operation.ts'
-
-/** The line has this many records of the key: those of the witness, and then the latest. */
-const MOST_RECORDS = 3
+import { latestWrites, stateStep, writeStep } from './state-steps.ts'
 
 /** `witness` has the invocations of the anomaly's operations. */
 export function tableKeyLine(history: History, anomaly: Anomaly, witness: ReadonlySet<number>): LifeLine | undefined {
@@ -25,13 +23,9 @@ export function tableKeyLine(history: History, anomaly: Anomaly, witness: Readon
   const reads: LifeStep[] = []
   for (const operation of operationsNamed(history, [PUT, PUT_ATOMICALLY, READ_TABLE])) {
     if (operation.f !== READ_TABLE) writes.push(...writeSteps(operation, key))
-    else if (witness.has(operation.invocation)) reads.push(readStep(operation, key, anomaly))
+    else if (witness.has(operation.invocation)) reads.push(stateStep(operation, anomaly, stateText(operation, key)))
   }
-  const { kept, left } = fewest(
-    writes,
-    ({ operation }) => (witness.has(operation) ? -Infinity : -operation),
-    MOST_RECORDS,
-  )
+  const { kept, left } = latestWrites(writes, witness)
   return {
     subject: `key ${key}`,
     place: `log ${named(log)}`,
@@ -41,7 +35,7 @@ export function tableKeyLine(history: History, anomaly: Anomaly, witness: Readon
 }
 
 function writeSteps(write: LifeOperation, key: number): readonly LifeStep[] {
-  const { f, asked, outcome, invocation, startNs, endNs = startNs } = write
+  const { f, asked, outcome } = write
   const records = f === PUT ? [asked as KeyedRecord] : (asked as TableTransaction).records
   const stored = (f === PUT ? [write.value] : write.value) as readonly StoredRecord[]
   return records.flatMap(([written, value], i) => {
@@ -49,31 +43,13 @@ function writeSteps(write: LifeOperation, key: number): readonly LifeStep[] {
     const offset = outcome === 'ok' ? stored[i]?.[0] : null
     const what = `${value === null ? 'deleted' : `set to ${value}`}${f === PUT ? '' : ' in a transaction'}`
     const done = `${f === PUT ? 'acknowledged' : 'committed'}${offset === null ? '' : ` at offset ${offset}`}`
-    return {
-      kind: 'sent',
-      tone: outcome === 'ok' ? 'good' : outcome === 'info' ? 'doubtful' : 'plain',
-      operation: invocation,
-      fromNs: startNs,
-      toNs: outcome === 'info' ? startNs : endNs,
-      description: `${what} by ${whoOf(write)}, ${outcomeText(write, done)}`,
-    }
+    return writeStep(write, `${what} by ${whoOf(write)}, ${outcomeText(write, done)}`)
   })
 }
 
-function readStep(
-  { value, invocation, startNs, endNs = startNs }: LifeOperation,
-  key: number,
-  anomaly: Anomaly,
-): LifeStep {
+function stateText({ value }: LifeOperation, key: number): string {
   const { replica, rows, next, end } = value as Table
   const row = rows.find(([each]) => each === key)
   const found = row === undefined ? 'no value' : `${row[1]}, from offset ${row[2]}`
-  return {
-    kind: 'state',
-    tone: anomaly.wrongReads?.includes(invocation) ? 'bad' : 'plain',
-    operation: invocation,
-    fromNs: startNs,
-    toNs: endNs,
-    description: `${named(replica)} has ${found}${next < end ? `, but serves only up to offset ${next} of ${end}` : ''}`,
-  }
+  return `${named(replica)} has ${found}${next < end ? `, but serves only up to offset ${next} of ${end}` : ''}`
 }

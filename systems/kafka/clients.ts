@@ -8,6 +8,7 @@ import { within } from '../../harness/contracts/within.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { PUT_ATOMICALLY, type TableTransaction } from '../../harness/core/tables.ts'
+import { OBJECT_FUNCTIONS } from '../topology.ts'
 import { ACCESS } from './access.ts'
 import { openClient } from './client.ts'
 import { FetchingConsumer, FollowingConsumer } from './consumers.ts'
@@ -20,6 +21,7 @@ import type { Library as LibraryName } from './sender.ts'
 import { brokerAt, type SessionOptions } from './session.ts'
 import { StepClient } from './step-client.ts'
 import { ensureTopic } from './topics.ts'
+import { invokeOnTopic } from './topology.ts'
 
 /** The coordinator aborts a transaction after this long. A script needs more time, since it keeps one open on purpose. */
 const TRANSACTION_MS = { workload: 10_000, script: 60_000 }
@@ -80,6 +82,7 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
   }
   return {
     async invoke(request, wholeMs) {
+      if (OBJECT_FUNCTIONS.includes(request.f)) return invokeOnTopic(target, settings, request, wholeMs)
       let deadlineMs = wholeMs
       // Create missing topics on a user's cluster, where automatic topic creation may be off or may use other settings than the run's.
       const missing =

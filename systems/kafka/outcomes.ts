@@ -96,6 +96,11 @@ export const outcomes: readonly OutcomeRow[] = [
     completion: 'info',
     source: 'the library repeats requests by itself, and a consumer may have moved unseen',
   },
+  {
+    error: 'any error after a request to create or delete a topic was sent',
+    completion: 'info',
+    source: 'a broker repeats a request that it has forwarded if the controller changes (topology.ts)',
+  },
   { error: 'NO_ANSWER', completion: 'info', source: 'our own timer ended the wait: nothing is known' },
   { error: 'any other error of a send', completion: 'info', source: 'nothing proves that it had no effect' },
 ]

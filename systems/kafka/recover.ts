@@ -15,8 +15,8 @@ import { errorOf } from './error-codes.ts'
 import type { SessionOptions } from './session.ts'
 import { type PartitionReport, partitions, READY_LOG } from './status.ts'
 
-/** A probe record is sent once, with acks=all. */
-const PROBE: SessionOptions = { acks: -1, idempotent: false, retries: false, readCommitted: false }
+/** A probe record is sent once, with acks=all. A probe must not bring back a topic that a node still lists after its deletion. */
+const PROBE: SessionOptions = { acks: -1, idempotent: false, retries: false, readCommitted: false, mayCreate: false }
 
 export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
   const replies = await Promise.allSettled(nodes.map(({ address }) => partitions(address, deadlineMs)))

@@ -25,6 +25,8 @@ export type SessionOptions = {
   /** If this is true, the library may resend a record by itself. */
   readonly retries: boolean
   readonly readCommitted: boolean
+  /** If this is false, asking for a topic that is missing does not create it. */
+  readonly mayCreate?: boolean
   /** If this address and port are given, all connections go there. It is for a proxy in front of a single node. */
   readonly via?: string
   /** The program that runs the Java client, if the cluster has one. */
@@ -78,7 +80,7 @@ export class ProducerSession {
       connectTimeout: CONNECT_MS,
       requestTimeout: options.retries ? RETRY_AFTER_MS : LONG_MS,
       metadataMaxAge: LONG_MS,
-      autocreateTopics: true,
+      autocreateTopics: options.mayCreate ?? true,
       retries: options.retries ? RETRIES : 0,
       retryDelay: RETRY_DELAY_MS,
       // Otherwise the library would resend after error 6 (NOT_LEADER_OR_FOLLOWER) even with retries off.
@@ -90,7 +92,8 @@ export class ProducerSession {
 
   /** Returns the leader of a log, creating the log if necessary. The node is asked once, and the result is cached. */
   async leader(log: string): Promise<Broker> {
-    const { brokers, topics } = await this.#producer.metadata({ topics: [log], autocreateTopics: true, retries: 0 })
+    const autocreateTopics = this.#options.mayCreate ?? true
+    const { brokers, topics } = await this.#producer.metadata({ topics: [log], autocreateTopics, retries: 0 })
     const id = topics.get(log)?.partitions[PARTITION]?.leader
     const broker = id === undefined ? undefined : brokers.get(id)
     if (broker === undefined) throw new EnvironmentError('NO_LEADER', `the log ${log} has no leader now`)

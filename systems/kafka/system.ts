@@ -8,6 +8,7 @@ import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { PUT, PUT_ATOMICALLY, READ_TABLE, TAKE_LEAD } from '../../harness/core/tables.ts'
 import { JRE } from '../java/runtime.ts'
+import { OBJECT_FUNCTIONS, refusalOfTopology } from '../topology.ts'
 import { isBefore } from '../version-order.ts'
 import { refusalOfCompaction } from './compaction.ts'
 import { configuration } from './configuration.ts'
@@ -68,11 +69,13 @@ export const kafka: ContainerSystem = {
     PUT_ATOMICALLY,
     READ_TABLE,
     TAKE_LEAD,
+    ...OBJECT_FUNCTIONS,
   ],
   options,
   configuration,
   promises,
   logNoun: 'topic',
+  objectKinds: [{ kind: 'topic' }],
   outcomes,
   nodes: { min: 1, max: 5 },
   usual: { workload: 'log' },
@@ -145,6 +148,7 @@ function refuses(combination: Combination): Refusal | undefined {
     ofSteps(combination) ??
     ofIdempotence(combination) ??
     refusalOfCompaction(combination) ??
+    refusalOfTopology(combination) ??
     (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes, isCompose, version))
   )
 }

@@ -55,6 +55,11 @@ export class AmqpConnection {
     return watched(await this.#open(deadlineMs, (model) => model.createChannel()))
   }
 
+  /** Works like `channel`, with publisher confirms. */
+  async confirming(deadlineMs: number): Promise<Opened<ConfirmChannel>> {
+    return watched(await this.#open(deadlineMs, (model) => model.createConfirmChannel()))
+  }
+
   /** Destroys the connection at once, without notifying the server. */
   drop(): void {
     const model = this.#model

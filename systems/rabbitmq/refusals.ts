@@ -6,6 +6,8 @@
  */
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
+import { MAKE_OBJECT } from '../../harness/core/topology.ts'
+import { refusalOfTopology } from '../topology.ts'
 import { isBefore } from '../version-order.ts'
 import { hasKhepriAlone, prefersKhepri } from './metadata.ts'
 import { upgradeRefusal } from './upgrade-path.ts'
@@ -35,6 +37,8 @@ export function refuses(combination: Combination): Refusal | undefined {
     versionRefusal(combination) ??
     queueTypeRefusal(combination) ??
     upgradeRefusal(combination) ??
+    refusalOfTopology(combination) ??
+    deadLetterRefusal(combination) ??
     // An upgraded cluster keeps its metadata store, so the new version's default does not matter.
     mnesiaRefusal(upgradeTo, settings)
   )
@@ -59,6 +63,11 @@ function queueTypeRefusal({ settings, functions }: Combination): Refusal | undef
     message: `a ${isLogWorkload ? 'stream' : `${type} queue`} has no ${name}=${settings[name]}`,
     hint: `Remove the setting ${name}.`,
   }
+}
+
+function deadLetterRefusal({ settings, functions }: Combination): Refusal | undefined {
+  if (!functions.includes(MAKE_OBJECT) || settings['dead-letter'] !== 'on') return undefined
+  return { message: 'the queues of this workload have no dead letter queues', hint: 'Give --set dead-letter=off.' }
 }
 
 function ageRefusal({ version, settings }: Combination): Refusal | undefined {

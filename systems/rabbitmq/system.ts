@@ -6,6 +6,8 @@
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { RECOVERY_MS } from '../../harness/core/defaults.ts'
+import { RELEASE_OBJECT } from '../../harness/core/topology.ts'
+import { OBJECT_FUNCTIONS } from '../topology.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, STORES_QUEUES_WITHIN_MS, VERSION_COMMAND } from './container.ts'
 import { fallbackVersion, image, versions } from './images.ts'
@@ -18,17 +20,30 @@ import { promises } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
 import { rabbitmqServices } from './service/support.ts'
+import { objectKinds } from './topology/kinds.ts'
 import { explore } from './variations.ts'
 import { isServer } from './wrapped-files.ts'
 
 export const rabbitmq: ContainerSystem = {
   name: 'rabbitmq',
   summary: 'RabbitMQ, a message broker with queues on Raft and streams, in containers',
-  functions: ['declare', 'publish', 'subscribe', 'emit', 'consume', 'drain', 'send', 'poll'],
+  functions: [
+    'declare',
+    'publish',
+    'subscribe',
+    'emit',
+    'consume',
+    'drain',
+    'send',
+    'poll',
+    ...OBJECT_FUNCTIONS,
+    RELEASE_OBJECT,
+  ],
   options,
   configuration,
   promises,
   logNoun: 'stream',
+  objectKinds,
   knownBugs,
   isCrashOfObservation,
   outcomes,
@@ -77,11 +92,6 @@ export const rabbitmq: ContainerSystem = {
   applicationSupport: async (nodes, _, cluster) =>
     (await import('./applications.ts')).applicationSupport(nodes, cluster, STORES_QUEUES_WITHIN_MS),
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
-  open: ({ address }, settings) =>
-    loadedClient(async () => {
-      const [{ openClient }, { unacknowledged }] = await Promise.all([import('./client.ts'), import('./management.ts')])
-      return openClient(`${address}:${CLIENT_PORT}`, settings, (queue, deadlineMs) =>
-        unacknowledged(address, queue, deadlineMs),
-      )
-    }),
+  open: ({ address }, settings, cluster) =>
+    loadedClient(async () => (await import('./clients.ts')).openClients(address, settings, cluster)),
 }

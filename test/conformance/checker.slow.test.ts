@@ -121,6 +121,7 @@ for (const checker of CHECKERS) {
       'availability',
       'producer',
       'tables',
+      'topology',
     ].includes(checker.name)
   )
     checkerLaws(checker)

@@ -118,6 +118,7 @@ function contextOf(subject: Subject, nodes: readonly string[], stream: string, l
     nodes: nodes.length,
     mayRefuse: system?.runtime === 'containers' && system.plainValues === true, // `plainValues` marks user-defined systems.
     ...(election && { election }),
+    ...(system?.objectKinds && { objectKinds: system.objectKinds }),
     ...(live?.faultChanges && { faultChanges: live.faultChanges }),
     ...(live?.lastFaultNs && { lastFaultNs: live.lastFaultNs }),
   }

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { log, logSteps, producerLog, producerQueue, pubsub, queue } from './broker-models.ts'
 import { compactedLog } from './compacted-log.ts'
+import { topology } from './topology.ts'
 
 const LEADER_LEASE_MS = 500
 
@@ -150,4 +151,5 @@ export const MODELS = {
   'producer-queue': producerQueue,
   'failing-consumers': queue,
   'compacted-log': compactedLog,
+  topology,
 }

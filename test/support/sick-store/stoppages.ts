@@ -124,6 +124,7 @@ export const STOPPAGES = {
       'stuck-consumer',
     ),
   ],
+  topology: ignoresWrites('deleted-object-returned'),
   'producer-log': [
     stoppage(
       'the log shows no record',

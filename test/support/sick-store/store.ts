@@ -9,19 +9,8 @@ import { revisionOf } from './models.ts'
 /** The store has its own idea of a write, so that a mistake in ordeal's cannot cancel itself out. */
 const WRITES = new Set([
   ...['write', 'w', 'cas', 'add', 'inc', 'remove', 'append', 'change', 'commit'],
-  ...[
-    'push',
-    'enqueue',
-    'publish',
-    'emit',
-    'send',
-    'acquire',
-    'release',
-    'grant',
-    'keep-alive',
-    'put',
-    'put-atomically',
-  ],
+  ...['push', 'enqueue', 'publish', 'emit', 'send', 'acquire', 'release', 'grant', 'keep-alive'],
+  ...['put', 'put-atomically', 'make-object', 'use-object', 'remove-object'],
 ])
 const STREAM_MS_MAX = 300
 

@@ -1,0 +1,113 @@
+/**
+ * Checks that every node shows the objects as they were acknowledged. A wrong answer counts only once the metadata has had its time. An
+ * object that exists and does not work breaks no safety, so it is a finding that leaves the verdict unknown. The cost is O(operations).
+ */
+import type { Checker } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { listed } from '../../harness/core/listed.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { METADATA_DELAY_NS, READ_OBJECT, type WrongObject, wrongObject } from '../../harness/core/topology.ts'
+import { concluded } from '../../harness/core/verdict.ts'
+import { opsOf } from '../operation-text.ts'
+import { TOPOLOGY_ANOMALIES } from './declared.ts'
+import { type ObjectAnswer, type ObjectHistory, objectHistoriesOf } from './object-history.ts'
+import { recheckTopology } from './recheck.ts'
+
+const NAME = 'topology'
+
+type Wrong = WrongObject<ObjectAnswer> & { readonly object: ObjectHistory }
+
+export const topologyChecker: Checker = {
+  name: NAME,
+  summary: 'every node shows the objects that were acknowledged, no deleted one, and nothing of a former life',
+  anomalies: TOPOLOGY_ANOMALIES,
+  applies: ({ schema }) => READ_OBJECT in schema || 'no operation reads an object',
+  twin: recheckTopology,
+  check(history) {
+    const objects = objectHistoriesOf(history)
+    const found = objects.flatMap((object): Wrong[] => {
+      const wrong = wrongObject(object.life, [...object.answers.values()])
+      return wrong === undefined ? [] : [{ ...wrong, object }]
+    })
+    const isLate = ({ wrong }: Wrong) => wrong.every(({ sinceNs }) => sinceNs >= METADATA_DELAY_NS)
+    const byName = Map.groupBy(found.filter(isLate), ({ name }) => name)
+    const anomalies = [...byName.values()].map((same) => anomalyOf(same, history))
+    const early = found.find((each) => !isLate(each))
+    const made = objects.filter(({ life }) => life.expected === 'present' && !life.isOwned)
+    const owned = objects.filter(({ answers }) => answers.values().some(({ isOfOwner }) => isOfOwner))
+    const lost = byName.get('lost-object')?.length ?? 0
+    return {
+      checker: NAME,
+      ...concluded(anomalies, brokenDoubt(objects) ?? unreadDoubt(objects, early)),
+      anomalies,
+      stats: { names: objects.length, unknown: objects.filter(({ life }) => life.expected === 'either').length },
+      totals: { noun: 'object', verb: 'left in place', acknowledged: made.length + owned.length, lost },
+    }
+  },
+}
+
+function anomalyOf(same: readonly Wrong[], history: History): KnownAnomaly {
+  const [first] = same as [Wrong]
+  const { name, wrong, object } = first
+  const former = wrong.flatMap(({ contents = [] }) => contents).find((each) => object.life.former.includes(each))
+  const reads = [...object.answers.values()].map(({ invocation }) => invocation)
+  const witness = [object.lastChange, former === undefined ? undefined : object.uses.get(former), ...reads]
+  const more = same.length > 1 ? `. ${same.length} names have this anomaly` : ''
+  return {
+    name,
+    key: object.key,
+    sentence: `${whatIsWrong(first, former)}${more}`,
+    ops: opsOf(
+      history,
+      witness.filter((each) => each !== undefined),
+    ),
+    wrongReads: wrong.map(({ invocation }) => invocation),
+  }
+}
+
+function whatIsWrong(
+  { name, wrong, object: { key, life, answers, lastChange } }: Wrong,
+  former: number | undefined,
+): string {
+  const subject = `the ${life.kind} '${key}'`
+  const nodes = listed(wrong.map(({ node }) => node).sort())
+  const late = `${Math.floor(Math.min(...wrong.map(({ sinceNs }) => sinceNs)) / 1e9)} s after the final reads began`
+  if (name === 'former-contents')
+    return `${subject} was deleted and created again, but through ${nodes} it still has ${former} from its former life`
+  if (name === 'deleted-object-returned')
+    return `${subject} existed on ${nodes} ${late}, although ${lastChange === undefined ? 'its creation had failed' : 'its deletion was acknowledged'}`
+  if (name === 'lost-object')
+    return `${subject} was missing on ${nodes} ${late}, although its creation was acknowledged${life.isOwned ? ", and its owner's connection and consumer were still open" : ''}`
+  const byState = Map.groupBy(answers.values(), ({ exists, id }) =>
+    exists ? `exists${id ? ` with the id ${id}` : ''}` : 'is missing',
+  )
+  const states = [...byState].map(([state, same]) => `${state} on ${listed(same.map(({ node }) => node).sort())}`)
+  return `${late}, ${subject} ${states.join(', but ')}`
+}
+
+function brokenDoubt(objects: readonly ObjectHistory[]): Doubt | undefined {
+  const broken = objects.flatMap((object) => {
+    const failures = [...object.failures.values()].filter(
+      ({ sinceNs, firstNs }) => sinceNs >= METADATA_DELAY_NS && sinceNs > firstNs,
+    )
+    return failures.length === 0 ? [] : { object, failures }
+  })
+  if (broken[0] === undefined) return undefined
+  const { object, failures } = broken[0]
+  const more = broken.length > 1 ? `, and so did those of ${broken.length - 1} more names` : ''
+  const sentence = `the last reads of the ${object.life.kind} '${object.key}' through ${listed(failures.map(({ node }) => node).sort())} failed${more}`
+  return { ...because('degraded', sentence), lastError: failures[0]?.error as string }
+}
+
+function unreadDoubt(objects: readonly ObjectHistory[], early: Wrong | undefined): Doubt | undefined {
+  if (early !== undefined)
+    return because(
+      'no-final-read',
+      `'${early.object.key}' was not yet right, and was not read again after ${METADATA_DELAY_NS / 1e9} s`,
+    )
+  if (objects.length === 0) return because('too-few-operations', 'no object was made')
+  const nodes = new Set(objects.flatMap(({ answers, failures }) => [...answers.keys(), ...failures.keys()]))
+  const unread = objects.find(({ answers }) => answers.size < Math.max(1, nodes.size))
+  return unread && because('no-final-read', `not every node answered a final read of '${unread.key}'`)
+}

@@ -1,0 +1,82 @@
+/**
+ * Objects that come and go, such as topics, queues and bindings. The `key` of an operation is an object's name. The workload changes a name
+ * with one request at a time, and never again after an unknown outcome, so each name is a register whose state needs no search.
+ */
+import type { CompletionType } from './history/op.ts'
+import type { Json } from './json.ts'
+
+export const MAKE_OBJECT = 'make-object'
+/** Leaves something in the object: a message, or for an exchange a binding. */
+export const USE_OBJECT = 'use-object'
+export const REMOVE_OBJECT = 'remove-object'
+/** The owner lets go of its object, which the system then removes at some time. */
+export const RELEASE_OBJECT = 'release-object'
+/** Asks the client's node for the object. If it exists, the read succeeds only if the object works through that node. */
+export const READ_OBJECT = 'read-object'
+
+/** A node may take this long to learn of a change. Kafka documents "several seconds", and RabbitMQ only that its nodes catch up. */
+export const METADATA_DELAY_NS = 20e9
+
+export type ObjectKind = {
+  /** The system's word, such as 'topic'. */
+  readonly kind: string
+  /** The object may vanish with the connection that made it, so only that owner can tell whether it must exist. */
+  readonly isOwned?: true
+}
+
+/** `content` is a number that no other use has. A read gets the `former` contents, in case the system cannot list an object's own. */
+export type ObjectRequest = ObjectKind & { readonly content?: number; readonly former?: readonly number[] }
+
+export type ObjectState = {
+  readonly exists: boolean
+  /** The system's own id for this life of the object. */
+  readonly id?: string
+  readonly contents?: readonly number[]
+  /** The answer comes from the owner, whose connection and consumer are still open. */
+  readonly isOfOwner?: true
+}
+
+export type ObjectLife = ObjectKind & {
+  readonly expected: 'present' | 'absent' | 'either'
+  /** What was acknowledged in this life of the object, and in those before it. */
+  readonly contents: readonly number[]
+  readonly former: readonly number[]
+}
+
+type Completed = { readonly type: CompletionType; readonly f: string; readonly value: Json }
+
+/** Returns what is known of a name after this completion, which must not be that of a read. */
+export function lifeAfter(before: ObjectLife | undefined, { type, f, value }: Completed): ObjectLife {
+  const { content, former: _, ...kind } = value as ObjectRequest
+  const life = before ?? { ...kind, expected: 'absent', contents: [], former: [] }
+  if (f === USE_OBJECT) return type === 'ok' ? { ...life, contents: [...life.contents, content as number] } : life
+  if (type === 'fail') return life
+  if (type === 'info' || f === RELEASE_OBJECT || life.expected === 'either') return { ...life, expected: 'either' }
+  if (f === MAKE_OBJECT) return { ...life, expected: 'present' }
+  return { ...life, expected: 'absent', contents: [], former: [...life.former, ...life.contents] }
+}
+
+export type WrongObject<Answer> = {
+  readonly name: 'lost-object' | 'deleted-object-returned' | 'former-contents' | 'objects-differ'
+  /** The answers that show it. */
+  readonly wrong: readonly Answer[]
+}
+
+/** Compares the nodes' last answers on one name with its life, and with each other. */
+export function wrongObject<Answer extends ObjectState>(
+  { expected, isOwned, former }: ObjectLife,
+  answers: readonly Answer[],
+): WrongObject<Answer> | undefined {
+  const isLost = ({ exists, isOfOwner }: Answer) => !exists && expected === 'present' && (!isOwned || isOfOwner)
+  const states = new Set(answers.map(({ exists, id }) => `${exists} ${id}`))
+  const all: readonly WrongObject<Answer>[] = [
+    { name: 'lost-object', wrong: answers.filter(isLost) },
+    { name: 'deleted-object-returned', wrong: answers.filter(({ exists }) => exists && expected === 'absent') },
+    {
+      name: 'former-contents',
+      wrong: answers.filter(({ contents }) => contents?.some((each) => former.includes(each))),
+    },
+    { name: 'objects-differ', wrong: states.size > 1 ? answers : [] },
+  ]
+  return all.find(({ wrong }) => wrong.length > 0)
+}

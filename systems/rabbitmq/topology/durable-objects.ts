@@ -1,0 +1,99 @@
+/** Makes, uses, removes and reads durable queues, exchanges and bindings, each on a channel with confirms. */
+import type { ConfirmChannel } from 'amqplib'
+import type { Settings } from '../../../harness/contracts/options.ts'
+import { messageOf } from '../../../harness/core/errors.ts'
+import type { ObjectState } from '../../../harness/core/topology.ts'
+import { TRIAL_CONTENT } from '../../topology.ts'
+import { queueArguments } from '../declare.ts'
+import { brokerVersion } from '../delivery-limit.ts'
+
+/** All bindings lead to the workload's first queue, which is never removed. */
+const TARGET = 'k0'
+const DIRECT = 'amq.direct'
+
+type Named = { readonly channel: ConfirmChannel; readonly name: string }
+
+export type DurableKind = {
+  make(object: Named, settings: Settings): Promise<unknown>
+  use(object: Named, content: number): Promise<unknown>
+  remove(object: Named): Promise<unknown>
+  read(object: Named, former: readonly number[]): Promise<ObjectState>
+}
+
+export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
+  queue: {
+    make: ({ channel, name }, settings) =>
+      channel.assertQueue(name, { durable: true, arguments: queueArguments(settings, name, brokerVersion(channel)) }),
+    use: ({ channel, name }, content) => deliver(channel, '', name, content),
+    remove: ({ channel, name }) => channel.deleteQueue(name),
+    async read({ channel, name }) {
+      if (!(await exists(channel.checkQueue(name)))) return { exists: false }
+      await deliver(channel, '', name, TRIAL_CONTENT)
+      // The messages return to the queue when the channel closes.
+      const contents: number[] = []
+      for (let got = await channel.get(name); got; got = await channel.get(name)) contents.push(Number(got.content))
+      return { exists: true, contents: contents.filter((each) => each !== TRIAL_CONTENT) }
+    },
+  },
+  // The contents of an exchange are the routing keys of its bindings.
+  exchange: {
+    make: ({ channel, name }) => channel.assertExchange(name, 'direct', { durable: true }),
+    use: ({ channel, name }, content) => channel.bindQueue(TARGET, name, String(content)),
+    remove: ({ channel, name }) => channel.deleteExchange(name),
+    async read({ channel, name }, former) {
+      if (!(await exists(channel.checkExchange(name)))) return { exists: false }
+      await channel.bindQueue(TARGET, name, String(TRIAL_CONTENT))
+      await deliver(channel, name, String(TRIAL_CONTENT), TRIAL_CONTENT)
+      const contents: number[] = []
+      for (const each of former) if (await isRouted(channel, name, String(each), TRIAL_CONTENT)) contents.push(each)
+      return { exists: true, contents }
+    },
+  },
+  binding: {
+    make: ({ channel, name }) => channel.bindQueue(TARGET, DIRECT, name),
+    use: ({ channel, name }, content) => deliver(channel, DIRECT, name, content),
+    remove: ({ channel, name }) => channel.unbindQueue(TARGET, DIRECT, name),
+    read: async ({ channel, name }) => ({ exists: await isRouted(channel, DIRECT, name, TRIAL_CONTENT) }),
+  },
+}
+
+/**
+ * Interprets the answer to a passive declaration. RabbitMQ also answers 404 for a queue whose process or node is down, so the words decide
+ * (rabbit_amqqueue:not_found and absent). The code 405 means that the queue is another connection's.
+ */
+export function exists(declared: Promise<unknown>): Promise<boolean> {
+  return declared.then(
+    () => true,
+    (error: unknown) => {
+      if (/NOT_FOUND - no (queue|exchange) /.test(messageOf(error))) return false
+      return messageOf(error).includes('RESOURCE_LOCKED') || Promise.reject(error)
+    },
+  )
+}
+
+/** Publishes one message, and resolves at its confirm. The broker returns a message that no queue takes before it confirms it. */
+export function isRouted(channel: ConfirmChannel, exchange: string, route: string, content: number): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    let isReturned = false
+    const onReturn = (): void => {
+      isReturned = true
+    }
+    channel.on('return', onReturn)
+    channel.publish(exchange, route, Buffer.from(String(content)), { mandatory: true, persistent: true }, (error) => {
+      channel.off('return', onReturn)
+      if (error) reject(error)
+      else resolve(!isReturned)
+    })
+  })
+}
+
+export class Unroutable extends Error {}
+
+export async function deliver(
+  channel: ConfirmChannel,
+  exchange: string,
+  route: string,
+  content: number,
+): Promise<void> {
+  if (!(await isRouted(channel, exchange, route, content))) throw new Unroutable(`no queue takes '${route}'`)
+}

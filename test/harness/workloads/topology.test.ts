@@ -1,0 +1,74 @@
+/** Runs the workload on a store whose node n2 may be wrong about the objects. */
+import { describe, expect, it } from 'vitest'
+import { topologyChecker } from '../../../checkers/topology/topology.ts'
+import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
+import { onServers } from '../../support/sick-store/runs.ts'
+
+const run = (behaviour) => onServers('topology', { fromMs: 0, ...behaviour }, { rate: '60' })
+const anomalyOf = ({ record }) => record.results.find(({ checker }) => checker === 'topology').anomalies[0]
+const onN2 = (answer) => ({
+  answer(call) {
+    const value = call.f === 'read-object' && call.node === 'n2' && answer(call)
+    return value && { value }
+  },
+})
+
+describe('a node that is wrong about an object', () => {
+  it.each([
+    ['lost-object', ({ key }) => key === 'k0' && { exists: false }],
+    ['deleted-object-returned', () => ({ exists: true })],
+    ['former-contents', ({ data, key, value }) => data.has(key) && { exists: true, contents: value.former }],
+    ['objects-differ', ({ key }) => key === 'k0' && { exists: true, id: 'other' }],
+  ])('gives %s, and the recheck agrees', async (name, answer) => {
+    const outcome = await run(onN2(answer))
+    expect([outcome.verdict, outcome.anomalies]).toEqual(['invalid', [name]])
+    expect(anomalyOf(outcome).sentence).toContain('n2')
+    expect(topologyChecker.twin(outcome.history)).toContainEqual({ name, key: anomalyOf(outcome).key })
+  })
+
+  it('is shown beside the other nodes, after the changes of that name', async () => {
+    const outcome = await run(onN2(({ key }) => key === 'k0' && { exists: false }))
+    const [{ subject, steps }] = lifeLines(outcome.record, outcome.history, anomalyOf(outcome)).lines
+    expect([subject, ...steps.map(({ tone, description }) => `${tone}: ${description}`).sort()]).toEqual([
+      'queue k0',
+      'bad: n2 lacks it',
+      expect.stringMatching(/^good: created by process/),
+      'plain: n1 has it',
+      'plain: n3 has it',
+    ])
+  })
+
+  it('passes if it catches up within the delay', async () => {
+    const outcome = await run(onN2(({ nowMs }) => nowMs < 20_000 && { exists: true }))
+    expect(outcome).toMatchObject({ verdict: 'valid', hasFired: true })
+  })
+})
+
+describe('an object whose reads fail through one node', () => {
+  const failsUntil = (ms) => ({
+    refuses: ({ f, node, key, nowMs }) => f === 'read-object' && node === 'n2' && key === 'k0' && nowMs < ms,
+  })
+
+  it('is a finding if that lasts', async () => {
+    const { verdict, doubts } = await run(failsUntil(Infinity))
+    expect([verdict, doubts]).toMatchObject([
+      'unknown',
+      [{ code: 'degraded', sentence: expect.stringMatching(/'k0' through n2/) }],
+    ])
+  })
+
+  it('passes if it works later', async () => {
+    expect(await run(failsUntil(15_000))).toMatchObject({ verdict: 'valid', hasFired: true })
+  })
+})
+
+it('the workload changes a name through one node, one request at a time, and also recreates objects', async () => {
+  const { history } = await run({})
+  const ops = [...history.ops()].filter(({ f }) => /^(make|use|remove)-object$/.test(f))
+  const lives = [...Map.groupBy(ops, ({ key }) => key).values()]
+  for (const own of lives) {
+    expect(own.map(({ type }, i) => (type === 'invoke') === (i % 2 === 0))).not.toContain(false)
+    expect(new Set(own.flatMap(({ f, node }) => (f === 'use-object' ? [] : node))).size).toBe(1)
+  }
+  expect(lives.some((own) => own.filter(({ f, type }) => f === 'make-object' && type === 'ok').length > 1)).toBe(true)
+})
