@@ -3,12 +3,6 @@ import type { Combination, Refusal } from '../harness/contracts/system-facts.ts'
 import { MAKE_OBJECT, READ_OBJECT, REMOVE_OBJECT, USE_OBJECT } from '../harness/core/topology.ts'
 
 export const OBJECT_FUNCTIONS: readonly string[] = [MAKE_OBJECT, USE_OBJECT, REMOVE_OBJECT, READ_OBJECT]
-export const TOPOLOGY_DAMAGE: readonly string[] = [
-  'lost-object',
-  'deleted-object-returned',
-  'former-contents',
-  'objects-differ',
-]
 
 /** A read tries an object with this content, which no use has. */
 export const TRIAL_CONTENT = 0

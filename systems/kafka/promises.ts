@@ -7,7 +7,7 @@
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { DAMAGE_FAULTS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
-import { shortDeleteRetention } from './compaction.ts'
+import { COMPACTED_LOG, shortDeleteRetention } from './compaction.ts'
 import * as exposures from './exposures.ts'
 
 const DESIGN = 'kafka.apache.org/documentation, "Design"'
@@ -141,6 +141,23 @@ export const promises: readonly PromiseRow[] = [
     faults: [],
     promised: 'not promised',
     citation: `${SEMANTICS}: with read_uncommitted, all messages are visible, even those of an aborted transaction`,
+  },
+  {
+    guarantee: 'a compacted topic keeps the last record of each key',
+    settings: SAFE,
+    workload: COMPACTED_LOG,
+    faults: FAULTS,
+    promised: 'promised',
+    citation: `${DESIGN}, "Log Compaction": a consumer that starts at the beginning sees at least the final state of all records`,
+  },
+  {
+    guarantee: 'every broker learns that a topic was created or deleted',
+    settings: [],
+    workload: 'topology',
+    faults: [],
+    promised: 'promised',
+    citation:
+      'the Javadoc of Admin, createTopics and deleteTopics: it may take several seconds until all brokers are aware of the change',
   },
   {
     guarantee: 'polls see the newest acknowledged record',

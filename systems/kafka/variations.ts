@@ -11,6 +11,10 @@ export const explore: Variations = {
     'log-transactions client=java consumers=subscribe',
     'exactly-once client=java',
     'exactly-once client=java group-protocol=consumer',
+    'compacted-log',
+    // This is the brokers' key, so that a retention of the user's topic overrides it.
+    'compacted-log server.log.cleaner.delete.retention.ms=1000',
+    'topology leader=controller',
   ],
   nodes: [3, 3, 3, 3, 3, 5],
   settings: { leader: ['controller'], checkpoints: ['often'], 'server.replica.fetch.max.bytes': [1_024] },

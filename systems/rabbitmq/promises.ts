@@ -142,6 +142,14 @@ export const promises: readonly PromiseRow[] = [
       'made, or that has caught up. So it is in 4.3, where by-version is khepri',
   },
   {
+    guarantee: 'every node learns that a queue, an exchange or a binding was declared or deleted',
+    settings: [],
+    workload: 'topology',
+    faults: [],
+    promised: 'promised',
+    citation: `${EVERYDAY}: a change is committed on all nodes with Mnesia, and with Khepri on a majority, which the others follow`,
+  },
+  {
     guarantee: 'events reach only queues whose binding takes them',
     settings: [],
     faults: [],

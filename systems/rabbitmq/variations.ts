@@ -2,7 +2,16 @@
 import type { Variations } from '../../harness/core/variations.ts'
 
 export const explore: Variations = {
-  workloads: ['queue', 'queue', 'queue', 'failing-consumers', 'pubsub', 'log queue-type=stream'],
+  workloads: [
+    'queue',
+    'queue',
+    'queue',
+    'failing-consumers',
+    'pubsub',
+    'log queue-type=stream',
+    'topology',
+    'topology net-ticktime=5',
+  ],
   nodes: [3, 3, 3, 3, 3, 5],
   settings: { metadata: ['khepri', 'mnesia'], 'net-ticktime': [5], 'dead-letter': ['on'] },
   thresholds: {

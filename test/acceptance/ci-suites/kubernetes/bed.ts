@@ -50,9 +50,9 @@ export async function withBed(out, use) {
       version: run('kubelet --version'),
       kill: (node) => child.stdin.write(`${node.at(-1)}\n`),
       left: (namespace) => run(`kubectl get jobs,pods,secrets --namespace ${namespace} --output name`),
-      suite: (line) =>
+      suite: (line, command = 'suite') =>
         followed(
-          spawn('nsenter', inNetwork(`${process.execPath} ${SHIM} suite ${line} --on kubernetes --json`), options),
+          spawn('nsenter', inNetwork(`${process.execPath} ${SHIM} ${command} ${line} --on kubernetes --json`), options),
         ),
     })
   } finally {

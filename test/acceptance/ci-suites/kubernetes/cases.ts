@@ -19,6 +19,7 @@ export const CASES = {
   'suite-on-kubernetes': lostNode,
   'suite-kubernetes-endings': endings,
   'suite-kubernetes': plainJob,
+  'explore-on-kubernetes': exploration,
 }
 
 const SIMULATED = `time: 10s
@@ -114,6 +115,23 @@ async function lostNode(out) {
       machines.length === 3 &&
       rest.continuedOn !== undefined &&
       rest.continuedSeconds <= 60,
+  }
+}
+
+/** Both shards should meet the bug of etcd 3.5.16's watches, which the one analysis must list once. */
+async function exploration(out) {
+  await prepareBed()
+  const line =
+    '--system etcd --version 3.5.16 --workload watch --nodes 3 --budget 3m --shards 2 --privileged --send-images --out pods'
+  const { exit, result } = await withBed(out, ({ suite }) => suite(line, 'explore').ended)
+  const { findings = [], concluded } = result.cells[0]?.exploration ?? {}
+  const machines = machinesOf(result)
+  const found = findings.map(({ name, seeds }) => `${name} in ${seeds.length}`)
+  const hasPage = globSync('pods/index.html', { cwd: out }).length === 1
+  const isMerged = new Set(findings.map(({ name }) => name)).size === findings.length
+  return {
+    figures: { exit, concluded, machines, found },
+    met: exit === 1 && machines.length === 2 && hasPage && isMerged,
   }
 }
 
