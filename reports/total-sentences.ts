@@ -16,13 +16,14 @@ export const DAMAGES = [
 export type Damages = readonly (typeof DAMAGES)[number][]
 
 /** The damage that cannot befall what the built-in checkers count. A register has no copies, and nobody reads a message's newest value. */
-const IMPOSSIBLE: ReadonlyMap<string, DamageKind> = new Map([
-  ['write', 'duplicated'],
-  ['transaction', 'duplicated'],
-  ['record', 'stale'],
-  ['message', 'stale'],
-  ['event', 'stale'],
-  ['input', 'stale'],
+const IMPOSSIBLE: ReadonlyMap<string, readonly DamageKind[]> = new Map([
+  ['write', ['duplicated']],
+  ['transaction', ['duplicated']],
+  ['record', ['stale']],
+  ['message', ['stale']],
+  ['event', ['stale']],
+  ['input', ['stale']],
+  ['object', ['duplicated', 'stale']],
 ])
 
 /** Returns the kinds of damage that a run could have. An election has none, and neither has a run without operations. */
@@ -34,8 +35,10 @@ export function damagesOf({ app, counts, results }: Pick<RunRecord, 'app' | 'cou
 /** Returns the kinds of damage that were counted, and those of `possible` that could have been. */
 export function shownDamages(totals: Totals, possible: Damages): Damages {
   // If nothing was counted, the noun is only the default, and says nothing about the workload.
-  const impossible = (totals.acknowledged ?? totals.lost) && IMPOSSIBLE.get(totals.noun)
-  return DAMAGES.filter((damage) => totals[damage.name] || (possible.includes(damage) && damage.name !== impossible))
+  const impossible = ((totals.acknowledged ?? totals.lost) && IMPOSSIBLE.get(totals.noun)) ?? []
+  return DAMAGES.filter(
+    (damage) => totals[damage.name] || (possible.includes(damage) && !impossible.includes(damage.name)),
+  )
 }
 
 export function amountText(amount: Count | undefined): string {

@@ -1,4 +1,5 @@
 /** Describes the faults and settings that may have mattered for a finding. None of the sentences calls one of them the cause. */
+import { only } from '../../harness/core/configuration.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { chosenSettings } from '../declared.ts'
 import type { FaultView } from '../fault-view.ts'
@@ -76,7 +77,8 @@ function endedSentence(faults: readonly FaultView[]): string {
 /** Names the settings that the run was given, except those that the sentences in `said` have. Assumed values are not among them. */
 export function givenSettingsSentences({ scenario, declared }: RunRecord, said: readonly string[]): readonly string[] {
   // The user's configuration also has defaults of the vendor among its chosen settings, but the user gave none of those.
-  const settings = declared?.inForce?.applied ?? scenario.settings
+  const defaults = scenario.configuration?.safety?.flatMap(({ name, isDefault }) => (isDefault ? name : [])) ?? []
+  const settings = only(declared?.inForce?.applied ?? scenario.settings, (name) => !defaults.includes(name))
   const given = chosenSettings({ ...scenario, settings }, declared && { defaults: declared.defaults })
   const unsaid = given.filter((each) => said.every((text) => !text.includes(each)) && !each.startsWith('bug='))
   if (unsaid.length === 0) return []

@@ -19,9 +19,9 @@ import { COMPACTED_LOG_SCHEMA } from './schema.ts'
 
 const KEYS_IN_USE = 32
 /** Each of these happens once in so many draws. */
-const ONE_IN = { read: 50, transaction: 3, lastOfKey: 8, delete: 10, abort: 4, abandon: 20, lastOfProducer: 20 }
+const ONE_IN = { read: 20, transaction: 3, lastOfKey: 8, delete: 10, abort: 4, abandon: 20, lastOfProducer: 20 }
 /** The table grows with the run, so its reads become rarer, or else the history would grow with the square of the time. */
-const KEYS_PER_SKIPPED_READ = 10
+const KEYS_PER_SKIPPED_READ = 20
 
 const options = {
   transactions: { summary: 'off: each operation writes one record', values: ['on', 'off'], default: 'on' },
