@@ -3,6 +3,7 @@ import { BUILT_IN_FAMILIES } from '../../../nemesis/index.ts'
 import { partOf } from '../../core/configuration.ts'
 import type { ExplorationScope } from '../../core/results/exploration.ts'
 import type { Scenario } from '../../core/scenario.ts'
+import { ATTACHED } from '../../plugins/attached-system.ts'
 import { whyNotDrawn } from './draw-families.ts'
 import type { SearchSpace } from './search-space.ts'
 
@@ -64,7 +65,8 @@ function unusableSettings({
 }
 
 export function subjectOf({ system, version, image, attached }: Scenario): string {
-  return [system, version ?? image ?? [], attached?.compose === undefined ? [] : `in ${attached.compose}`]
+  const name = system === ATTACHED ? 'the project' : system
+  return [name, version ?? image ?? [], attached?.compose === undefined ? [] : `in ${attached.compose}`]
     .flat()
     .join(' ')
 }

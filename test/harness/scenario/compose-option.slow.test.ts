@@ -9,6 +9,9 @@ import { readComposeFile } from '../../../harness/runtime/docker/compose/compose
 import { runCompose } from '../../../harness/runtime/docker/compose/compose-program.ts'
 import { isolateProject } from '../../../harness/runtime/docker/compose/isolate-project.ts'
 import { projectPreview } from '../../../harness/scenario/attach-option.ts'
+import { drawTest } from '../../../harness/scenario/exploration/draw-test.ts'
+import { scopeOf } from '../../../harness/scenario/exploration/scope.ts'
+import { loadSearchSpace } from '../../../harness/scenario/exploration/search-space.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { asTyped } from '../../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
@@ -41,6 +44,16 @@ describe('a compose file', needs(COMPOSE), () => {
     writeFileSync(compose, PROJECT)
   })
   afterEach(() => void vi.unstubAllEnvs())
+
+  it('gives an exploration only tests that can run', async () => {
+    writeFileSync(compose, 'services: { kv: { image: kv, volumes: [/data], deploy: { replicas: 3 } } }')
+    const space = await loadSearchSpace({ compose, port: '1', client: ECHO, powerLoss: true })
+    expect(scopeOf(space).subject).toBe(`the project in ${compose}`)
+    for (const seed of [0, 1, 2, 3]) {
+      const { options, test } = drawTest(space, seed)
+      expect((await loadRunPreparer(options)).prepareOffline(seed).scenario.nodes).toBe(test.nodes)
+    }
+  })
 
   it.each([
     ['*Orchid', ''],
