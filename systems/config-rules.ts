@@ -45,7 +45,7 @@ export function assumed(name: string, value: string, remark?: string): SafetyVal
 
 /** Returns what a compose project's files, flags or variables assign to a server's `key`. What the servers report later replaces it. */
 export function inProject(project: ConfigContext['project'], key: string, name = `server.${key}`) {
-  const values = '\\d{1,2}|true|false|classic|quorum|ignore|autoheal|pause_minority'
+  const values = '\\d{1,2}|true|false|classic|quorum|ignore|autoheal|pause_minority|compact(?! *, *delete)'
   const assignment = `(?<![a-z.])${key.replace(/\W/g, '.')}["',=: ]+(${values})\\b`
   const pattern = new RegExp(`^(?![ \\t]*[#%]).*?(?:${assignment}|--${key}(?![\\w=-]))`, 'im')
   const [origin = 'your servers report it at their start', text = ''] = project?.find(([, t]) => pattern.test(t)) ?? []

@@ -38,5 +38,11 @@ export const KILLS: readonly string[] = ['kill', 'power', 'restart-storm', 'roll
 /** The faults that can depose a leader, or break a connection while a request is under way. */
 export const INTERRUPTIONS: readonly string[] = [...QUORUM_FAULTS, 'cut', 'cut-port', 'power', 'wipe', 'restore']
 
+/** The faults under which a replica may receive nothing from its leader. */
+export const ABSENCES: readonly string[] = [
+  ...faultsOf('crash', 'partition'),
+  ...['power', 'graceful-stop', 'upgrade', 'wipe', 'restore', 'cut', 'cut-port'],
+]
+
 /** The faults after which a node may lack data that it had written. */
 export const DATA_LOSSES: readonly string[] = ['wipe', 'restore', 'power']

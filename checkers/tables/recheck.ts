@@ -7,17 +7,17 @@ import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../harness/core/history/op.ts'
 import {
   type KeyedRecord,
+  type PlacedRecord,
   PUT,
   PUT_ATOMICALLY,
   READ_TABLE,
   STUCK_NS,
-  type StoredRecord,
   type Table,
   type TableTransaction,
 } from '../../harness/core/tables.ts'
 
 type Sent = {
-  readonly replayed: ReadonlyMap<number, StoredRecord>
+  readonly replayed: ReadonlyMap<number, PlacedRecord>
   /** The offset in the latest acknowledgement. */
   readonly lastOffset: number
   readonly placed: ReadonlySet<string>
@@ -53,7 +53,7 @@ function askedIn({ f, value }: ClientOp): readonly string[] {
 function sentIn(writes: readonly ClientOp[]): Sent {
   const stored = writes.flatMap(({ type, f, value }) =>
     type !== 'ok' ? [] : f === PUT ? [value] : value,
-  ) as StoredRecord[]
+  ) as PlacedRecord[]
   const log = stored.filter(([offset]) => offset !== null).sort(([a], [b]) => Number(a) - Number(b))
   const unknown = writes.filter(({ type }) => type === 'info').flatMap(askedIn)
   return {

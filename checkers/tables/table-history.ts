@@ -2,10 +2,10 @@
 import { type History, valueAt } from '../../harness/core/history/history.ts'
 import {
   type KeyedRecord,
+  type PlacedRecord,
   PUT,
   PUT_ATOMICALLY,
   READ_TABLE,
-  type StoredRecord,
   type Table,
   type TableTransaction,
 } from '../../harness/core/tables.ts'
@@ -46,7 +46,7 @@ export function tableHistoryOf(history: History): TableHistory {
     const isTransactional = name === PUT_ATOMICALLY
     const asked = valueAt(value, invocation)
     const records = isTransactional ? (asked as TableTransaction).records : [asked as KeyedRecord]
-    const stored = (isTransactional ? answer : [answer]) as readonly (StoredRecord | undefined)[] | undefined
+    const stored = (isTransactional ? answer : [answer]) as readonly (PlacedRecord | undefined)[] | undefined
     for (const [i, [key, value]] of records.entries())
       sent.push({ key, value, outcome, offset: stored?.[i]?.[0] ?? undefined, isTransactional, invocation, completion })
   }

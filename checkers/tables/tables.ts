@@ -99,9 +99,10 @@ function ofStuck(
   const seconds = Math.floor((last.timeNs - firstStopped.timeNs) / 1e9)
   const others = all.flatMap(({ settled }) => settled?.replica ?? [])
   const contrast = others.length > 0 ? `. On ${listed(others)}, consumers reach the end` : ''
+  const held = `${replica} holds consumers with read_committed at offset ${last.next} of ${last.end}`
   return {
     name: 'stuck-consumer',
-    sentence: `${replica} holds consumers with read_committed at offset ${last.next} of ${last.end}, and has done so for ${seconds} s since the last write${contrast}`,
+    sentence: `${held}, and has done so for ${seconds} s since the last write${contrast}`,
     ops: opsOf(history, [firstStopped.invocation, ...all.map((each) => each.last.invocation)]),
   }
 }

@@ -77,8 +77,9 @@ function whatIsWrong(
     return `${subject} was deleted and created again, but through ${nodes} it still has ${former} from its former life`
   if (name === 'deleted-object-returned')
     return `${subject} existed on ${nodes} ${late}, although ${lastChange === undefined ? 'its creation had failed' : 'its deletion was acknowledged'}`
+  const owner = life.isOwned ? ", and its owner's connection and consumer were still open" : ''
   if (name === 'lost-object')
-    return `${subject} was missing on ${nodes} ${late}, although its creation was acknowledged${life.isOwned ? ", and its owner's connection and consumer were still open" : ''}`
+    return `${subject} was missing on ${nodes} ${late}, although its creation was acknowledged${owner}`
   const byState = Map.groupBy(answers.values(), ({ exists, id }) =>
     exists ? `exists${id ? ` with the id ${id}` : ''}` : 'is missing',
   )

@@ -118,9 +118,9 @@ export type Configurable = {
   /** A workload with one of these functions needs the defaults of `safety`, even if the user gives none of the vendor's settings. */
   readonly functionsWithSettings?: readonly string[]
   /** Returns the name of the default workload, if these settings need another than the system's usual one. */
-  workloadFor?(given: Settings): string | undefined
+  workloadFor?(context: Pick<ConfigContext, 'given' | 'project'>): string | undefined
   /** Returns sentences on what a run could not test under these settings, because its faults were too short. */
-  untested?(inForce: Settings, longestFaultMs: number): readonly string[]
+  untested?(inForce: Settings, longestFaultMs: (families: readonly string[]) => number): readonly string[]
   /** A key that is left out gets a warning if this matches its dotted words and value, as in 'queue.durable=false'. */
   readonly mayMatter?: RegExp
   /** This is set if every server holds all data, so that even `cluster()` takes the number of its nodes from the user's file. */

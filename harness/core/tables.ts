@@ -13,7 +13,7 @@ export const TAKE_LEAD = 'take-lead'
 export type KeyedRecord = readonly [key: number, value: number | null]
 
 /** A broker may acknowledge a repeated batch without its offset. */
-export type StoredRecord = readonly [offset: number | null, record: KeyedRecord]
+export type PlacedRecord = readonly [offset: number | null, record: KeyedRecord]
 
 export type TableTransaction = {
   readonly records: readonly KeyedRecord[]

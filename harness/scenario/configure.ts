@@ -140,10 +140,14 @@ function linesOf(entries: readonly ConfigEntry[]): string {
 }
 
 /** Returns the name of the workload that the user's files and settings call for, if the usual one cannot test them. */
-export function workloadCalledFor(system: System, options: TypedOptions): string | undefined {
+export function workloadCalledFor(
+  system: System,
+  options: TypedOptions,
+  project?: ConfigContext['project'],
+): string | undefined {
   if (system.configuration?.workloadFor === undefined) return undefined
   const { entries, set } = readFiles(system, options, false)
-  return system.configuration.workloadFor({ ...valuesOf(entries), ...set })
+  return system.configuration.workloadFor({ given: { ...valuesOf(entries), ...set }, project })
 }
 
 /** Returns the number of servers and the version that the files state. */

@@ -92,7 +92,7 @@ export async function loadRunPreparer(
   const attached = running && attachedSystem(running.attached, named.workload ?? DEFAULTS.workload)
   const options = attached === undefined ? named : { ...named, system: attached.name, ownSystems: [attached] }
   const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { ...copies, trustPlugins })
-  const found = partsOfOptions(options, faults.own)
+  const found = partsOfOptions(options, faults.own, running)
   const resolved = (
     chosen: ScenarioOptions,
     seed: number,

@@ -57,10 +57,10 @@ export type RunningCluster = {
 }
 
 /** Looks up the system and the workload that the options name. `own` holds the fault families of the files that `--nemesis` names. */
-export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map()): Parts {
+export function partsOfOptions(options: ScenarioOptions, own: OwnNemeses = new Map(), running?: RunningCluster): Parts {
   const system = systemAmong(options.ownSystems, options.system ?? DEFAULTS.system)
   const sweeps = isSweep(options.nemesis?.trim())
-  const name = options.workload ?? workloadCalledFor(system, options)
+  const name = options.workload ?? workloadCalledFor(system, options, running?.project)
   const workload = name === undefined ? defaultWorkload(system, sweeps) : workloadOfOption(system, name)
   return partsWithService(
     partsWithProducers({ system, workload, families: familiesWith(own) }, options.producer),
@@ -78,7 +78,7 @@ export function scenarioFromOptions(
   own: OwnNemeses = new Map(),
   running?: RunningCluster,
   plans: LoadedPlans = new Map(),
-  parts: Parts = partsOfOptions(options, own),
+  parts: Parts = partsOfOptions(options, own, running),
 ): Scenario {
   const isKept = options.keepsSize === true ? !parts.system.configuration?.isSizedByFile : options.keepsSize
   const nodes = !(isKept || running || options.nodes) && statedBy(parts.system, options).nodes?.value

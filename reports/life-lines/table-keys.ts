@@ -2,10 +2,10 @@
 import type { History } from '../../harness/core/history/history.ts'
 import {
   type KeyedRecord,
+  type PlacedRecord,
   PUT,
   PUT_ATOMICALLY,
   READ_TABLE,
-  type StoredRecord,
   type Table,
   type TableTransaction,
 } from '../../harness/core/tables.ts'
@@ -37,7 +37,7 @@ export function tableKeyLine(history: History, anomaly: Anomaly, witness: Readon
 function writeSteps(write: LifeOperation, key: number): readonly LifeStep[] {
   const { f, asked, outcome } = write
   const records = f === PUT ? [asked as KeyedRecord] : (asked as TableTransaction).records
-  const stored = (f === PUT ? [write.value] : write.value) as readonly StoredRecord[]
+  const stored = (f === PUT ? [write.value] : write.value) as readonly PlacedRecord[]
   return records.flatMap(([written, value], i) => {
     if (written !== key) return []
     const offset = outcome === 'ok' ? stored[i]?.[0] : null

@@ -83,20 +83,11 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
   return {
     async invoke(request, wholeMs) {
       if (OBJECT_FUNCTIONS.includes(request.f)) return invokeOnTopic(target, settings, request, wholeMs)
-      let deadlineMs = wholeMs
       // Create missing topics on a user's cluster, where automatic topic creation may be off or may use other settings than the run's.
       const missing =
         users === undefined ? [] : [...new Set(logsOf(request, prefix))].filter((log) => !created.has(log))
-      if (missing.length > 0) {
-        const endMs = performance.now() + wholeMs
-        try {
-          const made = await within(wholeMs, Promise.all(missing.map((log) => create(log, wholeMs))), undefined)
-          deadlineMs = Math.floor(endMs - performance.now())
-          if (made === undefined || deadlineMs <= 0) throw new Error(`the topic was not created within ${wholeMs} ms`)
-        } catch (error) {
-          return { type: 'fail', value: request.value, error: errorOf(error, 'NO_LEADER') }
-        }
-      }
+      const deadlineMs = missing.length === 0 ? wholeMs : await timeLeftAfter(missing, create, wholeMs)
+      if (typeof deadlineMs !== 'number') return { type: 'fail', value: request.value, error: deadlineMs }
       if (request.f === PUT_ATOMICALLY) return putAtomically(request, deadlineMs)
       if (!hasSteps(request)) return plain.invoke(request, deadlineMs)
       const value = renamed(request.value, (word) => (WORDS.includes(word) ? word : prefix + word))
@@ -108,6 +99,23 @@ export function openClients(target: string, settings: Settings, cluster?: LiveCl
       number = undefined
       await Promise.all([plain.close(), own?.close()])
     },
+  }
+}
+
+/** Creates the topics, and returns what is left of `wholeMs`, or else the error. */
+async function timeLeftAfter(
+  logs: readonly string[],
+  create: (log: string, deadlineMs: number) => Promise<void>,
+  wholeMs: number,
+): Promise<number | ReturnType<typeof errorOf>> {
+  const endMs = performance.now() + wholeMs
+  try {
+    const made = await within(wholeMs, Promise.all(logs.map((log) => create(log, wholeMs))), undefined)
+    const leftMs = Math.floor(endMs - performance.now())
+    if (made === undefined || leftMs <= 0) throw new Error(`the topic was not created within ${wholeMs} ms`)
+    return leftMs
+  } catch (error) {
+    return errorOf(error, 'NO_LEADER')
   }
 }
 

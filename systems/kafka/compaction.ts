@@ -7,6 +7,8 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, PromiseRow, Refusal } from '../../harness/contracts/system-facts.ts'
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { READ_TABLE } from '../../harness/core/tables.ts'
+import { inProject } from '../config-rules.ts'
+import { ABSENCES } from '../fault-groups.ts'
 import { absentReplica, COMPACTION_DAMAGE } from './exposures.ts'
 import { keysOf } from './topic-settings.ts'
 
@@ -28,6 +30,11 @@ export function isCompacted(settings: Settings): boolean {
   return valueIn(settings, POLICY)?.trim() === 'compact'
 }
 
+export function workloadFor({ given, project }: Pick<ConfigContext, 'given' | 'project'>): string | undefined {
+  const ofBrokers = inProject(project, `log.${POLICY}`)
+  return isCompacted({ ...(ofBrokers && { [ofBrokers.name]: ofBrokers.value }), ...given }) ? COMPACTED_LOG : undefined
+}
+
 function testsCompaction({ functions }: Pick<ConfigContext, 'functions'>): boolean {
   return functions.includes(READ_TABLE)
 }
@@ -38,14 +45,21 @@ export function compactionRules(context: ConfigContext): readonly ConfigRule[] {
     /cleanup\.policy=(?!compact$).*compact/,
     'no workload allows both for cleaned keys and for deleted segments',
   )
-  if (testsCompaction(context)) return [mixed]
-  const reason = `this test expects a log to keep every record, and only the workload ${COMPACTED_LOG} does not`
+  if (testsCompaction(context))
+    return [mixed, refused(/^server\.log\.cleaner\.enable=false/i, 'this workload needs the cleaner')]
+  const reason = `this test expects a log to keep every record; use the workload ${COMPACTED_LOG}, or add --set topic.${POLICY}=delete`
   return [mixed, refused(/cleanup\.policy=compact/, reason)]
 }
 
 export function refusalOfCompaction(combination: Combination): Refusal | undefined {
   const { settings } = combination
-  if (!testsCompaction(combination) || isCompacted(settings)) return undefined
+  if (!testsCompaction(combination)) return undefined
+  if (settings['acks'] === '0')
+    return {
+      message: 'this workload orders the writes of a key by their offsets, and with acks=0 the producer learns none',
+      hint: 'Add --set acks=1 or --set acks=all.',
+    }
+  if (isCompacted(settings)) return undefined
   return {
     message: `this workload needs a compacted topic, but ${POLICY} is ${valueIn(settings, POLICY)}`,
     hint: `Add --set topic.${POLICY}=compact, or choose another workload.`,
@@ -87,16 +101,19 @@ export function shortDeleteRetention(inForce: Settings): readonly PromiseRow[] {
     workload: COMPACTED_LOG,
     faults: [],
     promised: 'unspecified',
-    explains: { anomalies: COMPACTION_DAMAGE },
+    explains: { anomalies: COMPACTION_DAMAGE, after: { faults: ABSENCES, ms } },
     citation: `kafka.apache.org/documentation, "Topic Configs", ${RETENTION}: it bounds the time of a consumer's read, and names no replica`,
   }
   return [row]
 }
 
-export function untestedAbsence(inForce: Settings, longestFaultMs: number): readonly string[] {
+export function untestedAbsence(
+  inForce: Settings,
+  longestFaultMs: (families: readonly string[]) => number,
+): readonly string[] {
   const ms = retentionMs(inForce)
-  if (!isCompacted(inForce) || longestFaultMs > ms) return []
+  if (!isCompacted(inForce) || longestFaultMs(ABSENCES) > ms) return []
   return [
-    `No fault lasted longer than ${RETENTION}, which is ${formatDurationMs(ms)}. A replica that is away for longer can miss a tombstone.`,
+    `No kill, pause or partition lasted longer than ${RETENTION}, which is ${formatDurationMs(ms)}. A replica that is away for longer can miss a tombstone.`,
   ]
 }

@@ -3,11 +3,12 @@
 import type { ConfigContext, ConfigRule, Configurable } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { NOT_READ, settingsOf } from '../../harness/core/configuration.ts'
-import { READ_TABLE } from '../../harness/core/tables.ts'
+import { PUT_ATOMICALLY, READ_TABLE } from '../../harness/core/tables.ts'
+import { REMOVE_OBJECT } from '../../harness/core/topology.ts'
 import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security } from '../config-rules.ts'
 import { isOfSpring, PROFILES } from '../spring.ts'
 import { unwrapClient } from './client-files.ts'
-import { COMPACTED_LOG, compactionRules, compactionSettings, isCompacted, untestedAbsence } from './compaction.ts'
+import { compactionRules, compactionSettings, untestedAbsence, workloadFor } from './compaction.ts'
 import { FAILOVER_KEYS } from './container.ts'
 import { risks } from './promises.ts'
 import { OF_LIBRDKAFKA, safety } from './safety.ts'
@@ -25,8 +26,9 @@ const OF_ALL_CLIENTS = 'acks enable.idempotence retries isolation.level enable.a
 const OF_JAVA = `batch.size buffer.memory compression.type compression.*.level connections.max.idle.ms delivery.timeout.ms linger.ms max.block.ms
   max.in.flight.requests.per.connection max.request.size metadata.max.age.ms metadata.max.idle.ms receive.buffer.bytes send.buffer.bytes
   reconnect.backoff.*ms request.timeout.ms retry.backoff.*ms socket.connection.setup.timeout.*ms`
-const OF_STEPS = `check.crcs default.api.timeout.ms fetch.max.bytes fetch.max.wait.ms fetch.min.bytes group.protocol heartbeat.interval.ms
-  max.partition.fetch.bytes max.poll.interval.ms max.poll.records session.timeout.ms transaction.timeout.ms`
+const OF_CONSUMERS = `check.crcs default.api.timeout.ms fetch.max.bytes fetch.max.wait.ms fetch.min.bytes group.protocol heartbeat.interval.ms
+  max.partition.fetch.bytes max.poll.interval.ms max.poll.records session.timeout.ms`
+const OF_STEPS = `${OF_CONSUMERS} transaction.timeout.ms`
 const UNKNOWN_TO_CLIENTS = allBut('client', `${OF_ALL_CLIENTS} ${OF_JAVA} ${OF_STEPS}`)
 
 const PLUGIN = 'ordeal loads no classes of yours'
@@ -72,14 +74,21 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
     reason: 'the workload chooses its commits, so automatic ones stay untested',
     isNotable: true,
   }
+  const unusedSteps = context.functions.includes(PUT_ATOMICALLY)
+    ? rule('not applied', 'client', OF_CONSUMERS, "ordeal reads this workload's topic with its own requests")
+    : rule('not applied', 'client', OF_STEPS, 'this workload has no groups or transactions')
+  const keptTopics: ConfigRule = {
+    kind: 'refused',
+    matches: /^server\.delete\.topic\.enable=false/i,
+    reason: 'this workload deletes topics',
+  }
   return [
     autoCommit,
     ...RULES,
     ...compactionRules(context),
     ...(clientOf(context) === 'java' ? [] : [allBut('client', OF_ALL_CLIENTS, 'only client=java takes it')]),
-    ...(context.functions.includes('txn')
-      ? []
-      : [rule('not applied', 'client', OF_STEPS, 'this workload has no groups or transactions')]),
+    ...(context.functions.includes('txn') ? [] : [unusedSteps]),
+    ...(context.functions.includes(REMOVE_OBJECT) ? [keptTopics] : []),
     ...(context.isDirected ? [compressed] : []),
   ]
 }
@@ -192,7 +201,7 @@ export const configuration: Configurable = {
     ...compactionSettings(context),
   ],
   functionsWithSettings: [READ_TABLE],
-  workloadFor: (given) => (isCompacted(given) ? COMPACTED_LOG : undefined),
+  workloadFor,
   untested: untestedAbsence,
   shortened,
   mayMatter: MAY_MATTER,

@@ -1,6 +1,7 @@
 /** Reads a user's rabbitmq.conf (rabbit.schema), the arguments or policy of a queue, and the settings of a client. */
 import type { ConfigContext, ConfigRule, Configurable, SafetyContext } from '../../harness/contracts/configurable.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
+import { MAKE_OBJECT } from '../../harness/core/topology.ts'
 import { access, allBut, integers, keyPattern, MAY_MATTER, owned, rule, security } from '../config-rules.ts'
 import { PROFILES } from '../spring.ts'
 import { unwrapQueue } from './definitions.ts'
@@ -74,6 +75,13 @@ const RULES: readonly ConfigRule[] = [
   allBut('client', 'publisher-confirms publisher-confirm-type auto-ack acknowledge-mode delivery-mode'),
 ]
 
+const UNLIMITED_QUEUES = rule(
+  'not applied',
+  'queue',
+  'x-expires x-message-ttl x-max-length* x-delivery-limit x-single-active-consumer',
+  'the queues of this workload lie idle, and must keep their messages until ordeal fetches them',
+)
+
 function rules(context: ConfigContext): readonly ConfigRule[] {
   const { given } = context
   const type = queueType(context)
@@ -90,6 +98,7 @@ function rules(context: ConfigContext): readonly ConfigRule[] {
     ...(type === 'classic'
       ? [rule(kind, 'queue', 'x-dead-letter-*', 'ordeal drains the dead letters only of quorum queues')]
       : []),
+    ...(context.functions.includes(MAKE_OBJECT) ? [UNLIMITED_QUEUES] : []),
     ...RULES,
   ]
 }

@@ -38,7 +38,7 @@ export function refuses(combination: Combination): Refusal | undefined {
     queueTypeRefusal(combination) ??
     upgradeRefusal(combination) ??
     refusalOfTopology(combination) ??
-    deadLetterRefusal(combination) ??
+    droppingRefusal(combination) ??
     // An upgraded cluster keeps its metadata store, so the new version's default does not matter.
     mnesiaRefusal(upgradeTo, settings)
   )
@@ -65,9 +65,13 @@ function queueTypeRefusal({ settings, functions }: Combination): Refusal | undef
   }
 }
 
-function deadLetterRefusal({ settings, functions }: Combination): Refusal | undefined {
-  if (!functions.includes(MAKE_OBJECT) || settings['dead-letter'] !== 'on') return undefined
-  return { message: 'the queues of this workload have no dead letter queues', hint: 'Give --set dead-letter=off.' }
+function droppingRefusal({ settings, functions }: Combination): Refusal | undefined {
+  const name = functions.includes(MAKE_OBJECT) ? named(QUORUM_ONLY, settings) : undefined
+  if (name === undefined) return undefined
+  return {
+    message: `the queues of this workload drop no messages, so it cannot test ${name}=${settings[name]}`,
+    hint: `Give --set ${name}=${name === 'dead-letter' ? 'off' : 'none'}.`,
+  }
 }
 
 function ageRefusal({ version, settings }: Combination): Refusal | undefined {

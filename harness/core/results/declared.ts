@@ -32,6 +32,8 @@ export type PromiseRow = {
   readonly explains?: {
     /** Reports blame the lack of this guarantee only for these anomalies. If it is unspecified, an exploration lists them apart. */
     readonly anomalies?: readonly string[]
+    /** If set, an exploration lists them apart only after a fault of these families that lasted longer than this. */
+    readonly after?: { readonly faults: readonly string[]; readonly ms: number }
     /** They blame it for these anomalies too, if a client had several messages in flight. */
     readonly withWindows?: readonly string[]
     /** If set, they blame it only if the fault hit all nodes. */

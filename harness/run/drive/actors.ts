@@ -92,14 +92,9 @@ export function createActors(
     turn: () => closing.epilogue?.task,
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
-  const progress = new Progress(
-    plannedEndNs,
-    nemesis,
-    () => (plans?.search ?? plans?.sweep ?? parts.serviceSteps)?.doing,
-    (value) => workload.awaited?.(value),
-    overtime,
-    () => closing.awaited,
-  )
+  const doing = () => (plans?.search ?? plans?.sweep ?? parts.serviceSteps)?.doing
+  const awaited = workload.awaited?.bind(workload) ?? (() => undefined)
+  const progress = new Progress(plannedEndNs, nemesis, doing, awaited, overtime, () => closing.awaited)
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]

@@ -1,5 +1,6 @@
 /** Some settings matter only if a node is away for long enough. The system says whether this run's faults were too short for them. */
 import type { ReadBack } from '../../core/configuration.ts'
+import { longestFaultMs } from '../../core/faults/longest-fault.ts'
 import type { FaultSummary } from '../../core/results/record.ts'
 import type { Subject } from '../subject.ts'
 
@@ -8,10 +9,7 @@ export function untestedSettings(
   readBack: ReadBack | undefined,
   faults: readonly FaultSummary[],
 ): readonly string[] {
-  const lengthsNs = faults.map(({ phases: { applied, healed = Infinity } }) =>
-    applied === undefined ? 0 : healed - applied,
-  )
-  const longestMs = lengthsNs.reduce((a, b) => Math.max(a, b), 0) / 1e6
   const [reported] = Object.values(readBack?.nodes ?? {})
-  return system?.configuration?.untested?.({ ...scenario.settings, ...reported }, longestMs) ?? []
+  const inForce = { ...scenario.settings, ...reported }
+  return system?.configuration?.untested?.(inForce, (families) => longestFaultMs(faults, families)) ?? []
 }

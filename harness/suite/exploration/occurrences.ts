@@ -13,6 +13,7 @@ import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
 import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { INTERFERENCE } from '../../core/doubts/unjudged.ts'
+import { longestFaultMs } from '../../core/faults/longest-fault.ts'
 import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
 import { rankedIn } from '../../core/results/expectation.ts'
@@ -201,7 +202,10 @@ function whyUnspecified(
   system: System,
 ): string | undefined {
   const rows = record.declared?.promises ?? []
-  const open = rows.find(({ promised, explains }) => promised === 'unspecified' && explains?.anomalies?.includes(name))
+  const open = rows.find(({ promised, explains: { anomalies, after } = {} }) => {
+    const hasCause = after === undefined || longestFaultMs(record.faults, after.faults) > after.ms
+    return promised === 'unspecified' && anomalies?.includes(name) && hasCause
+  })
   if (open !== undefined) return `${system.name} does not say whether this holds: “${open.guarantee}”.`
   const faults = [...new Set(before.filter(({ mayExcuse }) => mayExcuse).map(({ type }) => type))].filter((type) =>
     isUnpromised(familyIn(record, type) ?? { type }, { rows, all: system.promises }),

@@ -10,11 +10,11 @@ import type { WorkloadContext } from '../../contracts/workload.ts'
 import type { Random } from '../../core/random.ts'
 import {
   type KeyedRecord,
+  type PlacedRecord,
   PUT,
   PUT_ATOMICALLY,
   READ_TABLE,
   STUCK_NS,
-  type StoredRecord,
   type Table,
   type TableTransaction,
 } from '../../core/tables.ts'
@@ -78,7 +78,7 @@ function recordsOf({ f, value }: GeneratorEvent): readonly KeyedRecord[] {
 
 function endIn({ type, f, value }: GeneratorEvent): number | undefined {
   if (type !== 'ok' || f !== PUT) return undefined
-  const [offset, [key]] = value as StoredRecord
+  const [offset, [key]] = value as PlacedRecord
   return key === LAST_KEY ? (offset ?? 0) : undefined
 }
 

@@ -19,7 +19,7 @@ const NAMES_PER_NODE = 3
 const KEPT_MAX = 60
 /** Each of these happens once in so many draws. */
 const ONE_IN = { use: 2, lastUse: 4, lastRemove: 2, release: 3 }
-/** This object is never removed. Faults on the leader aim at its leader, and the bindings of a broker lead to it. */
+/** This object is never removed. Faults on the leader aim at its leader. */
 const FIRST = keyName(0)
 
 type Name = {

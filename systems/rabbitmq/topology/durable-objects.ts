@@ -7,14 +7,14 @@ import { TRIAL_CONTENT } from '../../topology.ts'
 import { queueArguments } from '../declare.ts'
 import { brokerVersion } from '../delivery-limit.ts'
 
-/** All bindings lead to the workload's first queue, which is never removed. */
-const TARGET = 'k0'
+/** All bindings lead to this queue. Each binding declares it first, so that none depends on the outcome of an earlier operation. */
+const TARGET = 'bound'
 const DIRECT = 'amq.direct'
 
-type Named = { readonly channel: ConfirmChannel; readonly name: string }
+type Named = { readonly channel: ConfirmChannel; readonly name: string; readonly settings: Settings }
 
 export type DurableKind = {
-  make(object: Named, settings: Settings): Promise<unknown>
+  make(object: Named): Promise<unknown>
   use(object: Named, content: number): Promise<unknown>
   remove(object: Named): Promise<unknown>
   read(object: Named, former: readonly number[]): Promise<ObjectState>
@@ -22,8 +22,7 @@ export type DurableKind = {
 
 export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
   queue: {
-    make: ({ channel, name }, settings) =>
-      channel.assertQueue(name, { durable: true, arguments: queueArguments(settings, name, brokerVersion(channel)) }),
+    make: declare,
     use: ({ channel, name }, content) => deliver(channel, '', name, content),
     remove: ({ channel, name }) => channel.deleteQueue(name),
     async read({ channel, name }) {
@@ -38,11 +37,12 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
   // The contents of an exchange are the routing keys of its bindings.
   exchange: {
     make: ({ channel, name }) => channel.assertExchange(name, 'direct', { durable: true }),
-    use: ({ channel, name }, content) => channel.bindQueue(TARGET, name, String(content)),
+    use: (object, content) => bind(object, object.name, String(content)),
     remove: ({ channel, name }) => channel.deleteExchange(name),
-    async read({ channel, name }, former) {
+    async read(object, former) {
+      const { channel, name } = object
       if (!(await exists(channel.checkExchange(name)))) return { exists: false }
-      await channel.bindQueue(TARGET, name, String(TRIAL_CONTENT))
+      await bind(object, name, String(TRIAL_CONTENT))
       await deliver(channel, name, String(TRIAL_CONTENT), TRIAL_CONTENT)
       const contents: number[] = []
       for (const each of former) if (await isRouted(channel, name, String(each), TRIAL_CONTENT)) contents.push(each)
@@ -50,11 +50,25 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
     },
   },
   binding: {
-    make: ({ channel, name }) => channel.bindQueue(TARGET, DIRECT, name),
+    make: (object) => bind(object, DIRECT, object.name),
     use: ({ channel, name }, content) => deliver(channel, DIRECT, name, content),
     remove: ({ channel, name }) => channel.unbindQueue(TARGET, DIRECT, name),
     read: async ({ channel, name }) => ({ exists: await isRouted(channel, DIRECT, name, TRIAL_CONTENT) }),
   },
+}
+
+/** Every read returns a queue's messages to it, so a delivery limit would soon drop the evidence of a former life. */
+function declare({ channel, name, settings }: Named): Promise<unknown> {
+  const unlimited = { ...settings, 'delivery-limit': 'none' }
+  return channel.assertQueue(name, {
+    durable: true,
+    arguments: queueArguments(unlimited, name, brokerVersion(channel)),
+  })
+}
+
+async function bind(object: Named, exchange: string, route: string): Promise<void> {
+  await declare({ ...object, name: TARGET })
+  await object.channel.bindQueue(TARGET, exchange, route)
 }
 
 /**

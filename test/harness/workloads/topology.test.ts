@@ -1,6 +1,7 @@
 /** Runs the workload on a store whose node n2 may be wrong about the objects. */
 import { describe, expect, it } from 'vitest'
 import { topologyChecker } from '../../../checkers/topology/topology.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
 import { onServers } from '../../support/sick-store/runs.ts'
 
@@ -71,4 +72,16 @@ it('the workload changes a name through one node, one request at a time, and als
     expect(new Set(own.flatMap(({ f, node }) => (f === 'use-object' ? [] : node))).size).toBe(1)
   }
   expect(lives.some((own) => own.filter(({ f, type }) => f === 'make-object' && type === 'ok').length > 1)).toBe(true)
+})
+
+describe('a setting under which a correct broker would look wrong', () => {
+  it.each([
+    ['rabbitmq', 'queue.x-expires=5000', 'lie idle'],
+    ['rabbitmq', 'queue.x-single-active-consumer=true', 'lie idle'],
+    ['rabbitmq', 'delivery-limit=2', 'drop no messages'],
+    ['rabbitmq', 'dead-letter=on', 'drop no messages'],
+    ['kafka', 'server.delete.topic.enable=false', 'deletes topics'],
+  ])('is refused: %s with %s', (system, given, message) => {
+    expect(() => scenarioFromOptions({ system, workload: 'topology', set: [given] }, 1)).toThrow(message)
+  })
 })

@@ -26,6 +26,19 @@ describe('a compacted topic', () => {
     expect(planned(options()).workload).toBe('compacted-log')
   })
 
+  it.each([
+    ['compact', 'compacted-log'],
+    ['compact,delete', undefined],
+    ['delete', undefined],
+  ])('in the variables of a compose project chooses the workload (%s)', (policy, workload) => {
+    const project = [['the variables of kafka', `KAFKA_LOG_CLEANUP_POLICY=${policy}`]]
+    expect(kafka.configuration.workloadFor({ given: {}, project })).toBe(workload)
+  })
+
+  it("takes the timeout of the user's transactions", () => {
+    expect(compacted('client.transaction.timeout.ms=4000').settings['client.transaction.timeout.ms']).toBe('4000')
+  })
+
   it("is decided by the topic's policy, and not by the broker's", () => {
     const set = ['server.log.cleanup.policy=delete', 'topic.cleanup.policy=compact']
     expect(planned({ set }).workload).toBe('compacted-log')
@@ -37,6 +50,8 @@ describe('a compacted topic', () => {
     [{ set: ['topic.cleanup.policy=compact'], workload: 'log' }, 'keep every record'],
     [{ set: ['topic.cleanup.policy=delete'], workload: 'compacted-log' }, 'needs a compacted topic'],
     [{ set: ['client.retries=0'], workload: 'compacted-log' }, 'transactions are idempotent'],
+    [{ set: ['acks=0'], workload: 'compacted-log' }, 'the producer learns none'],
+    [{ set: ['server.log.cleaner.enable=false'], workload: 'compacted-log' }, 'needs the cleaner'],
   ])('is refused with %j', (options, message) => {
     expect(() => planned(options)).toThrow(message)
   })
@@ -73,11 +88,15 @@ describe('the retention of tombstones', () => {
   })
 
   it.each([
-    [4, 1],
-    [6, 0],
-  ])('is named as untested if it exceeds the longest fault (%i s)', (seconds, count) => {
+    ['kill', 4, 1],
+    ['kill', 6, 0],
+    ['slow', 6, 1],
+  ])('is named as untested if it exceeds the longest absence (%s for %i s)', (type, seconds, count) => {
     const subject = { system: kafka, scenario: compacted('topic.delete.retention.ms=5000') }
-    const faults = [{ phases: { applied: 1e9, healed: (1 + seconds) * 1e9 } }, { phases: {} }]
+    const faults = [
+      { type, phases: { applied: 1e9, healed: (1 + seconds) * 1e9 } },
+      { type, phases: {} },
+    ]
     expect(untestedSettings(subject, undefined, faults)).toHaveLength(count)
   })
 })

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../../../harness/contracts/declared-by.ts'
+import { scenarioFromOptions } from '../../../../harness/scenario/scenario-options.ts'
 import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
 import { eventsIn } from '../../../../harness/suite/exploration/seen-events.ts'
 import { etcd } from '../../../../systems/etcd/system.ts'
+import { kafka } from '../../../../systems/kafka/system.ts'
 import { rabbitmq } from '../../../../systems/rabbitmq/system.ts'
 import { killOf, losingRun } from '../../../support/losing-run.ts'
 import { folderWithLogs } from '../../../support/server-logs.ts'
@@ -152,6 +154,16 @@ describe('a finding is unspecified', () => {
 
   it('if its guarantee is', () => {
     expect(whyOf(violating('lease-ended-early'))).toContain('does not say whether this holds')
+  })
+
+  it.each([
+    ['kill', 1_000, expect.stringContaining('a replica that was away')],
+    ['kill', 3_000, undefined],
+    ['slow', 1_000, undefined],
+  ])('only if the fault that the guarantee names was long enough (%s, %i ms)', (type, ms, why) => {
+    const set = ['topic.cleanup.policy=compact', `topic.delete.retention.ms=${ms}`]
+    const scenario = scenarioFromOptions({ system: 'kafka', set }, 1)
+    expect(whyOf({ ...violating('aborted-read'), faults: [faultOf(type, 5)] }, scenario, kafka)).toEqual(why)
   })
 
   it("by Raft's promises, if the system declares none", () => {
