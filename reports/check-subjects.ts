@@ -17,6 +17,8 @@ const SUBJECTS = new Map(
     leadership: 'leader election',
     'lease-expiry': 'the minimum lifetime of leases',
     log: 'the records that consumers read',
+    tables: 'the tables of a compacted log',
+    topology: 'the objects that each node shows',
     watch: 'the events that watchers got',
     isolation: 'transaction isolation',
     stats: 'the coverage of operations and faults',

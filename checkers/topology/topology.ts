@@ -9,6 +9,7 @@ import { listed } from '../../harness/core/listed.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { METADATA_DELAY_NS, READ_OBJECT, type WrongObject, wrongObject } from '../../harness/core/topology.ts'
 import { concluded } from '../../harness/core/verdict.ts'
+import { namedDamage } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { TOPOLOGY_ANOMALIES } from './declared.ts'
 import { type ObjectAnswer, type ObjectHistory, objectHistoriesOf } from './object-history.ts'
@@ -36,13 +37,14 @@ export const topologyChecker: Checker = {
     const early = found.find((each) => !isLate(each))
     const made = objects.filter(({ life }) => life.expected === 'present' && !life.isOwned)
     const owned = objects.filter(({ answers }) => answers.values().some(({ isOfOwner }) => isOfOwner))
-    const lost = byName.get('lost-object')?.length ?? 0
+    const lost = (byName.get('lost-object') ?? []).flatMap(({ object }) => object.lastChange ?? [])
     return {
       checker: NAME,
       ...concluded(anomalies, brokenDoubt(objects) ?? unreadDoubt(objects, early)),
       anomalies,
       stats: { names: objects.length, unknown: objects.filter(({ life }) => life.expected === 'either').length },
-      totals: { noun: 'object', verb: 'left in place', acknowledged: made.length + owned.length, lost },
+      totals: { noun: 'object', verb: 'left in place', acknowledged: made.length + owned.length, lost: lost.length },
+      ...namedDamage(history, { lost }),
     }
   },
 }

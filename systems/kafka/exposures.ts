@@ -86,7 +86,9 @@ export const LOST_COORDINATOR: Exposure = {
 /** By default Kafka first looks for old segments 30 s after its start, and then every five minutes. */
 export const OLD_SEGMENTS: Exposure = { ...LOSS, nemesis: steps('wait: 40s'), faults: [] }
 
+/** A value is lost if the replica takes an aborted tombstone for a committed one. */
 export const COMPACTION_DAMAGE: readonly string[] = [
+  'lost-write',
   'deleted-key-returned',
   'aborted-read',
   'stuck-consumer',

@@ -157,7 +157,7 @@ export const promises: readonly PromiseRow[] = [
     faults: [],
     promised: 'promised',
     citation:
-      'the Javadoc of Admin, createTopics and deleteTopics: it may take several seconds until all brokers are aware of the change',
+      'kafka.apache.org/40/javadoc, Admin.createTopics and deleteTopics: it may take several seconds until all brokers are aware of the change',
   },
   {
     guarantee: 'polls see the newest acknowledged record',

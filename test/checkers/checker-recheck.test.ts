@@ -103,5 +103,7 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
     'availability',
     'producer',
     'terms',
+    'tables',
+    'topology',
   ])
 })

@@ -10,7 +10,10 @@ import { totalsText } from '../../reports/total-sentences.ts'
 const textOf = (results, history) =>
   totalsText(totalsOf({ results, verdict: overallVerdict(results), ...summarize(history) }))
 
-it.each(BUILT_IN_CHECKERS.filter(({ name }) => !['durable-commits', 'stats'].includes(name)))(
+/** No earlier record has a result of these checkers. */
+const NEWER = ['tables', 'topology']
+
+it.each(BUILT_IN_CHECKERS.filter(({ name }) => !['durable-commits', 'stats', ...NEWER].includes(name)))(
   '$name declares the totals that its stats give in an earlier record',
   (checker) => {
     for (const { history, facts } of declaredSamples(checker)) {

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { isLocal } from '../../harness/contracts/system.ts'
+import { COMPACTED_LOG_SCHEMA } from '../../harness/workloads/compacted-log/schema.ts'
 import { LEADERSHIP_SCHEMA } from '../../harness/workloads/leadership/schema.ts'
+import { TOPOLOGY_SCHEMA } from '../../harness/workloads/topology/schema.ts'
 import { checkedClientOf, checkedSystems } from '../../systems/checked-clients.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 
@@ -11,9 +13,10 @@ import { SYSTEMS } from '../../systems/index.ts'
 const hasKey = (f: string) => !(f in LEADERSHIP_SCHEMA)
 
 /** Kafka's transactions and groups act on several logs at once, and only scripts call `create` and `advance`. */
-const UNCHECKED = {
-  kafka: ['txn', 'commit', 'subscribe', 'assign', 'assign-from-beginning', 'crash', 'create', 'advance'],
-}
+const OF_STEPS = ['txn', 'commit', 'subscribe', 'assign', 'assign-from-beginning', 'crash', 'create', 'advance']
+/** The check looks for the value of each write, which a cleaner or a deletion may remove. */
+const OF_REMOVALS = Object.keys({ ...COMPACTED_LOG_SCHEMA, ...TOPOLOGY_SCHEMA })
+const UNCHECKED = { kafka: [...OF_STEPS, ...OF_REMOVALS], rabbitmq: OF_REMOVALS }
 
 describe('the client check', () => {
   it('covers every containerized system that has operations with keys', () => {
