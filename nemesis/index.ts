@@ -30,7 +30,9 @@ import {
   holdCommits,
   holdOutputs,
   holdRequest,
+  refuseDatabase,
   refuseOutputs,
+  slowConnection,
 } from './families/requests.ts'
 import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
@@ -94,6 +96,8 @@ export const MISHAPS: readonly PlanFamily[] = [
   hold,
   holdRequest,
   refuseOutputs,
+  refuseDatabase,
+  slowConnection,
 ]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */

@@ -1,6 +1,7 @@
 /** States the conditions on which the verdict about a service rests: what ordeal changed, and how long it waited. */
 import { formatDurationMs } from '../harness/core/duration.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
+import { requestOf } from '../harness/core/service.ts'
 import { count, counted, listed, seconds } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 
@@ -36,4 +37,16 @@ export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
       `The service counted as stuck after ${formatDurationMs(patienceMs)}. If it can take longer to recover, give --recovery-time.`,
     timeouts: timeouts.length > 0 && `${timeouts.join(' ')} It changed no setting of your program.`,
   }).flatMap(([label, text]) => (text ? { label, text } : []))
+}
+
+/** A valid result must not seem to cover what no step provokes. */
+export function untriedRows({ app, verdict, scenario }: RunRecord): readonly Row[] {
+  if (app === undefined || verdict !== 'valid') return []
+  const untried = [
+    'the order of results',
+    'a broker that refuses a message',
+    "the loss of a database's answer",
+    requestOf(scenario.from) === undefined ? 'an input that is sent twice' : 'repeated requests',
+  ]
+  return [{ label: 'not checked', text: `Ordeal did not try ${listed(untried)}.` }]
 }

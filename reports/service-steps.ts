@@ -1,4 +1,5 @@
 /** Describes the steps of a service's test, with their damage, the mistake to which it points, and the fix. */
+import { formatDurationMs } from '../harness/core/duration.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import {
   type LossCause,
@@ -42,7 +43,7 @@ const MISTAKES: { readonly [mistake in ServiceMistake]: readonly [cause: string,
   stuck: ['keeps running after a fault, but no longer does its work', 'Subscribe again after an error, or exit.'],
   'dual-write': [
     'writes its results, such as a row and its event, in separate steps, of which a later one can fail',
-    OUTBOX,
+    `${OUTBOX} If the service has one, look there for the missing events.`,
   ],
   'publishes-first': ['publishes an event although its row is not committed', OUTBOX],
   'early-answer': [
@@ -78,6 +79,8 @@ const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: st
   shutdown: ['sent a backlog and stopped the service with SIGTERM'],
   'refuse-outputs': ["let the service's outputs fail for a while"],
   'kill-brokers': ['killed brokers and started them again'],
+  'slow-database': ['slowed one connection to the database, while later inputs went ahead'],
+  'refuse-database': ["let the service's requests to its database fail for a while"],
 }
 
 /** Returns no steps if the run had a plan or random faults in their place. */
@@ -114,9 +117,16 @@ export function isHalfDone(input: number | undefined, record: RunRecord): boolea
   return stepsOf(record).some(({ halfDone }) => halfDone?.includes(input ?? 0))
 }
 
+export function lossWord(record: RunRecord): string {
+  return totalsOf(record).mayBeLate ? 'missing' : 'lost'
+}
+
 function lossText(inputs: readonly number[], record: RunRecord): string {
   const half = inputs.filter((id) => isHalfDone(id, record)).length
-  const parts = [inputs.length > half && `${count(inputs.length - half)} lost`, half > 0 && `${count(half)} half done`]
+  const parts = [
+    inputs.length > half && `${count(inputs.length - half)} ${lossWord(record)}`,
+    half > 0 && `${count(half)} half done`,
+  ]
   return parts.filter(Boolean).join(', ')
 }
 
@@ -128,7 +138,7 @@ function harmedBy(anomaly: string | undefined, inputs: readonly number[], record
 }
 
 /** Returns a text such as 'request 2 of 3 to localhost:5432'. */
-export function pointName({ place, request }: ServicePoint): string {
+export function pointName({ place, rank, request = rank }: ServicePoint): string {
   if (request?.follows) return `the next request to ${placeText(place)}`
   const which =
     request === undefined
@@ -136,7 +146,7 @@ export function pointName({ place, request }: ServicePoint): string {
       : request.of === 1
         ? 'the request'
         : `request ${request.number} of ${request.of}`
-  return `${which} to ${placeText(place)}`
+  return `${which} to ${placeText(place)}${rank ? ' without a readable id' : ''}`
 }
 
 export function pointTitle(point: ServicePoint): string {
@@ -258,10 +268,11 @@ export function serviceCause(
     causesSentence(mistakes),
     step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
   ]
+  const where = `${totalsOf(record).mayBeLate ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
-      : `Look for input ${step.lost[0]} in the instances' logs. ${takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX}`
+      : `Look for input ${step.lost[0]} in ${where}. ${takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX}`
   return { why: why.filter(Boolean).join(' '), next: fixes.join(' ') || search }
 }
 
@@ -276,15 +287,20 @@ function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {
 
 /** Returns a headline such as '44 of 670 inputs from orders were lost'. */
 export function serviceHeadline(record: RunRecord, anomaly: string): string | undefined {
+  const waitMs = anomaly === 'duplicate-effect' ? undefined : record.app?.outboxWaitMs
+  const waited =
+    waitMs &&
+    ` ${formatDurationMs(waitMs)} after a restart (to wait longer: --set quiet=${formatDurationMs(5 * waitMs)})`
   const half = record.app?.halves?.find(({ name }) => name === anomaly)
   if (half !== undefined) {
     const { length } = half.inputs
-    return `${count(length)} of ${counted(half.of, 'input')} from ${record.scenario.from} ${length === 1 ? 'has' : 'have'} ${HALVES[half.name]}`
+    return `${count(length)} of ${counted(half.of, 'input')} from ${record.scenario.from} ${length === 1 ? 'has' : 'have'} ${HALVES[half.name]}${waited ?? ''}`
   }
   const { acknowledged, lost, duplicated } = totalsOf(record)
   const harmed = anomaly === 'lost-input' ? lost : anomaly === 'duplicate-effect' ? duplicated : undefined
   if (record.app === undefined || !acknowledged || !harmed?.count) return undefined
-  const fate = `${harmed.count === 1 ? 'was' : 'were'} ${harmed === lost ? 'lost' : 'handled twice'}`
+  const proved = `${harmed.count === 1 ? 'was' : 'were'} ${harmed === lost ? 'lost' : 'handled twice'}`
+  const fate = waited ? `still lacked a result${waited}` : proved
   return capitalized(
     `${amountText(harmed)} of ${counted(acknowledged.count, 'input')} from ${record.scenario.from} ${fate}`,
   )

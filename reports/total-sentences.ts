@@ -13,7 +13,7 @@ export const DAMAGES = [
   { name: 'stale', label: 'missed by reads', plural: 'stale reads' },
 ] as const
 
-export type Damages = readonly (typeof DAMAGES)[number][]
+export type Damages = readonly { readonly name: DamageKind; readonly label: string; readonly plural: string }[]
 
 /** The damage that cannot befall what the built-in checkers count. A register has no copies, and nobody reads a message's newest value. */
 const IMPOSSIBLE: ReadonlyMap<string, readonly DamageKind[]> = new Map([
@@ -38,7 +38,7 @@ export function shownDamages(totals: Totals, possible: Damages): Damages {
   const impossible = ((totals.acknowledged ?? totals.lost) && IMPOSSIBLE.get(totals.noun)) ?? []
   return DAMAGES.filter(
     (damage) => totals[damage.name] || (possible.includes(damage) && !impossible.includes(damage.name)),
-  )
+  ).map((damage) => (damage.name === 'lost' && totals.mayBeLate ? { ...damage, label: 'missing' } : damage))
 }
 
 export function amountText(amount: Count | undefined): string {

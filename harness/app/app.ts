@@ -66,6 +66,10 @@ export class App {
   commitEveryMs = 0
   /** The requests that one input causes, once `learnPoints` has found them. */
   points: readonly ServicePoint[] = []
+  /** Those of the points whose requests show no id (single-inputs.ts). */
+  rankedPoints: readonly ServicePoint[] = []
+  /** The longest time from an input to its result without faults, or 0 if that is not known. */
+  usualDelayMs = 0
   readonly #parts: AppParts
   readonly #ending = new AbortController()
   readonly #logFull = new AbortController()
@@ -110,9 +114,18 @@ export class App {
     return this.count(this.hasOnlyRows ? 'toDatabases' : 'outputs') > 0
   }
 
+  /** The number of inputs that have had a result. */
+  get handled(): number {
+    return new Set(this.feeds.flatMap(({ ledger }) => ledger.shown)).size
+  }
+
   learnPoints(): void {
-    const handled = new Set(this.feeds.flatMap(({ ledger }) => ledger.shown))
-    this.points = pointsOf(this.trails, handled.size)
+    this.points = pointsOf(this.trails, this.handled, this.rankedPoints)
+  }
+
+  /** Call this before a restart or a cut connection, which may free inputs that an earlier step has stranded. */
+  async noteStranded(): Promise<void> {
+    await Promise.all(this.feeds.map((feed) => feed.noteStranded()))
   }
 
   /** Begins to follow the instances' requests, unless that has begun already. */
@@ -173,6 +186,7 @@ export class App {
 
   /** Shuts down all instances, and starts them again once the last one has ended. */
   async restart(): Promise<void> {
+    await this.noteStranded()
     await Promise.all(this.instances.map((each) => each.shutDown()))
     await Promise.all(this.instances.map((each) => each.start()))
   }

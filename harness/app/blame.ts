@@ -77,10 +77,8 @@ function causesOf(lost: readonly number[], step: BegunStep, { app, feed, isProdu
     isOfSpare: isOfSpare(id),
     isOvertaken: isOvertaken(id, trails, finishedIn.get(partitionOf(id)) ?? []),
   })
-  const outboxRequests = isProducer ? trails.outboxRequests([...new Set(feed.ledger.shown)]) : undefined
   const ofProducer = (id: number) => ({
     ...evidence,
-    outboxRequests,
     events: Math.max(1, outputsOf(app.scenario).length),
     isAccepted: feed.ledger.inputs.get(id)?.isAccepted === true,
     lacksRow: feed.ledger.inputs.get(id)?.lacks?.includes(ROWS) === true,

@@ -15,6 +15,7 @@ import { lackingText } from './halves.ts'
 import { EXITS_MAX } from './instance.ts'
 import { SLOWEST_COMMIT_MS } from './ports.ts'
 import { consumersOf, type ServiceTest } from './service-test.ts'
+import { learnRanks } from './single-inputs.ts'
 import { awaitConsumers, awaitNewResults, awaitQuiet, lastLinesOf, whyNotObserved } from './waits.ts'
 
 /** Unless `--recovery-time` is given, a service gets this long to connect, and as long again for its first results. */
@@ -25,8 +26,6 @@ const OTHER_WAY_MS = 10_000
 const WARM_UP_MS = 10_000
 /** Without faults, an event that an outbox may have gets at least this long. */
 const POLL_MS = 30_000
-/** If a greater share of the events does not follow directly on its input, a poller may be sending them. */
-const APART_SHARE = 0.1
 const CALM = { inputs: 40, rate: 20, countEveryMs: 25 }
 
 const ALL_RESULTS = 'Name only results that every input has, and let each of them have the id'
@@ -56,6 +55,7 @@ export async function runCalmPhase(service: ServiceTest, onWait: (what: string) 
       )
     onWait('trying the service without faults')
     const calm = await tryWithoutFaults(service)
+    if (calm.doubt === undefined) app.rankedPoints = await learnRanks(app)
     feed.rate = scenario.rate
     onWait('waiting for the first commit of the service')
     if (calm.doubt === undefined)
@@ -199,8 +199,7 @@ export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
   await awaitQuiet(service, isDone, Math.max(app.quietMs, mayBePolled ? POLL_MS : 0))
   adaptQuietTime(service)
   const counts = sent().flatMap(({ isAccepted, results, lacks }) => (isAccepted || results > 0 || lacks ? results : []))
-  const apart = sent().filter(({ id, results }) => results > 0 && !app.trails.isPublishedAtOnce(id))
-  service.comesApart = apart.length > APART_SHARE * counts.length
+  app.usualDelayMs = ledger.slowestMs
   if (counts.length === 0) {
     const taker = app.takesRequests ? 'service' : 'broker'
     const sentence = `without any fault, the ${taker} accepted none of ${sent().length} inputs (${feed.sendProblem ?? 'it did not answer'})`

@@ -18,6 +18,7 @@ import type { Load } from './load.ts'
 import type { ServiceTest } from './service-test.ts'
 import { notShownBySetup, setupDoubts, setupWarnings } from './setup.ts'
 import type { StepRunner } from './steps.ts'
+import { strandedWarnings } from './stranded.ts'
 
 export type Tested = {
   readonly service: ServiceTest
@@ -106,6 +107,7 @@ function warningsOf(tested: Tested, { steps }: ServiceRecord): readonly string[]
   return [
     ...setupWarnings(tested.service),
     ...tested.steps.warnings,
+    ...strandedWarnings(app.feeds, steps),
     ...dead.map(
       ({ place, count }) =>
         `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,

@@ -70,7 +70,7 @@ async function awaitOutbox(service: ServiceTest, afterId: number, isDone: () => 
   feed.rate = app.scenario.rate
   const outcome = await awaitNewResults(service, patienceMs).finally(() => feed.stop())
   if (outcome !== 'came') return { awaited, problem: 'new inputs had no results after the last restart' }
-  const mayBePolled = service.comesApart && app.scenario.settings['quiet'] === 'auto'
+  const mayBePolled = app.scenario.settings['quiet'] === 'auto'
   service.outboxWaitMs = Math.max(app.quietMs, mayBePolled ? POLLER_MS : 0)
   const isIdle = await awaitQuiet(service, () => isDone() || inputs.printed.vanished > 0, service.outboxWaitMs)
   return { awaited, ...(!isIdle && { problem: 'the service did not become idle after the last restart' }) }

@@ -13,6 +13,7 @@ const WAITING_MIN = 20
 const TRICKLE = { leastMs: 500, mostMs: 10_000, shareOfWait: 0.2 }
 const BACKLOG_MAX = 100
 const ACCEPT_MS = 30_000
+const FRESH_READ_MS = 3_000
 /** A send that takes this long has waited for the brokers. */
 const HINDERED_SEND_MS = 3_000
 const LOOK_AGAIN_MS = 25
@@ -49,6 +50,10 @@ export class Feed {
   readonly ledger: Ledger = new Ledger()
   /** The inputs per second. At 0, the feed rests. */
   rate = 0
+  /** While this is set, the feed sends only what `sendOne` asks for. */
+  isResting = false
+  /** While this is set, the feed does not wait for the answer to one input before it sends the next. */
+  mayOverlap = false
   /** While this is set, one of several partitions gets no input. */
   keepsSpare = false
   /** The first input of the partition that was kept empty. */
@@ -112,9 +117,13 @@ export class Feed {
       if (!hasToSend()) {
         this.#preparedMs = performance.now()
         const id = await this.#prepare()
-        if (this.rate > 0) this.#due.push(id)
+        if (this.rate > 0 && !this.isResting) this.#due.push(id)
       }
-      if (hasToSend()) await this.send(this.take() as number)
+      if (!hasToSend()) continue
+      const sending = this.send(this.take() as number)
+      // The next send that is awaited fails for the same reason.
+      if (this.mayOverlap) sending.catch(() => {})
+      else await sending
     }
   }
 
@@ -168,6 +177,27 @@ export class Feed {
     return completion
   }
 
+  async sendOne(): Promise<void> {
+    this.#due.push(await this.#prepare())
+  }
+
+  /** Waits until the application has reached every input. */
+  async awaitIdle(withinMs: number): Promise<void> {
+    await until({ withinMs, signal: this.#signal }, async () => {
+      if (!this.#followsResults) await this.readResults()
+      return this.isUpToDate && this.ledger.ahead === 0
+    })
+  }
+
+  /** Only a fresh read can show that a result is still missing now. */
+  async noteStranded(): Promise<void> {
+    if (this.ledger.blamed.length === 0) return
+    const askedMs = performance.now()
+    if (!this.#followsResults) await this.readResults()
+    const wait = { withinMs: FRESH_READ_MS, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
+    if (await until(wait, () => this.readMs >= askedMs)) this.ledger.noteStranded()
+  }
+
   /** Lets many inputs be sent without pauses, and returns whether any was accepted. A slow application gets fewer. */
   async sendBacklog(): Promise<boolean> {
     // The application's pace is known only while the results are followed.
@@ -201,7 +231,7 @@ export class Feed {
     if (keepsUp) this.#keptUpMs = performance.now()
     const behindMs = performance.now() - this.#keptUpMs
     const trickleMs = Math.min(TRICKLE.mostMs, Math.max(TRICKLE.leastMs, behindMs * TRICKLE.shareOfWait))
-    if (this.rate === 0 || this.#due.length > 0) return false
+    if (this.rate === 0 || this.isResting || this.#due.length > 0) return false
     return this.#pauseLeftMs(Math.max(1000 / this.rate, keepsUp ? 0 : trickleMs)) <= 0
   }
 

@@ -4,6 +4,7 @@ import type { RequestReader, ServiceRequest } from '../contracts/service-support
 import { frameSplitter } from '../contracts/split-frames.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import { BROKERS } from '../core/results/service.ts'
+import type { SlowConnections } from './slow-connections.ts'
 import type { Tap, TracedRequest } from './trails.ts'
 
 type Framed = ServiceRequest & { readonly frame: Buffer }
@@ -21,8 +22,15 @@ type Connection = {
 /** Picks the one request that a hold is for. */
 export type Aim = (request: TracedRequest) => boolean
 
-/** A refusal resets the connection of each output, unless inputs come over it too, or the output is a detour. */
-type Hold = { readonly kind: HeldRequests | 'refusal' | Aim; held: number; readonly spared: Set<Connection> }
+/**
+ * A refusal resets the connection of each output, unless inputs come over it too, or the output is a detour. With 'no-database', every
+ * request to a database has that fate.
+ */
+type Hold = {
+  readonly kind: HeldRequests | 'refusal' | 'no-database' | Aim
+  held: number
+  readonly spared: Set<Connection>
+}
 
 export class Gate {
   /**
@@ -45,6 +53,8 @@ export class Gate {
   longestCommitGapMs = 0
   /** A request whose row cannot be stored causes no event, so a refusal must then spare the database. */
   refusesOnlyEvents = false
+  /** While this is set, a request waits for it before anything else happens to it. */
+  slow: Pick<SlowConnections, 'delay'> | undefined
   #committedMs: number | undefined
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
@@ -68,7 +78,7 @@ export class Gate {
   }
 
   get isRefusing(): boolean {
-    return this.#holdsOn('refusal').length > 0
+    return this.#holds.values().some(isRefusal)
   }
 
   /** The streams of the connections on which requests are held, and over which no input comes. */
@@ -91,7 +101,9 @@ export class Gate {
       for (const request of requestsOf(chunk)) {
         if (!request.continues) this.#count(connection, request.kind)
         if (request.after !== undefined) await request.after
-        this.#offer(connection, { ...request, traced: tap?.trace(request, request.frame) })
+        const traced = tap?.trace(request, request.frame)
+        if (this.slow !== undefined && traced !== undefined) await this.slow.delay(stream, traced)
+        this.#offer(connection, { ...request, traced })
       }
     }
     const forget = () => this.#connections.delete(connection)
@@ -131,7 +143,7 @@ export class Gate {
       appliesTo(hold, connection, request, this.refusesOnlyEvents),
     )
     for (const hold of holds) hold.held += 1
-    if (holds.some((hold) => hold.kind === 'refusal')) {
+    if (holds.some(isRefusal)) {
       traced?.note('failed')
       return void stream.destroy(new Error('ordeal resets the connection'))
     }
@@ -165,10 +177,15 @@ export class Gate {
   }
 }
 
+function isRefusal({ kind }: Hold): boolean {
+  return kind === 'refusal' || kind === 'no-database'
+}
+
 function appliesTo({ kind, spared }: Hold, connection: Connection, request: Waiting, onlyEvents: boolean): boolean {
   // The rest of a request that has begun to pass must follow it.
   if (request.continues || spared.has(connection)) return false
   if (typeof kind === 'function') return request.traced !== undefined && kind(request.traced)
+  if (kind === 'no-database') return (request.traced?.place ?? BROKERS) !== BROKERS
   if (kind !== 'refusal') return request.kind === kind
   // Celery, for one, drops an input whose retry it cannot publish. A broker that takes acknowledgements would take the retry too.
   const mayFail = onlyEvents ? request.traced?.place === BROKERS : !connection.consumes

@@ -15,6 +15,7 @@ import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
+import { namesEngine, signalContainers } from './containers.ts'
 import { DatabaseReader } from './database.ts'
 import { Gate } from './gate.ts'
 import type { Trails } from './trails.ts'
@@ -26,6 +27,8 @@ export const EXITS_MAX = 3
 /** Kubernetes too kills a process this long after its SIGTERM. */
 export const GRACE_MS = 30_000
 const CLOSE = { withinMs: 5_000, everyMs: 25 }
+/** A connection that stays this long after the last process is gone may be that of a container, which a script has started. */
+const LINGER = { withinMs: 500, everyMs: 25 }
 const CONNECT_MS = 1_000
 
 export type AppProgram = {
@@ -59,7 +62,8 @@ type Own = {
   readonly database: DatabaseReader
   readonly trails: Trails
   readonly followed: FollowedInstance
-  readonly entrances: readonly Entrances[]
+  readonly entrances: readonly [toBrokers: Entrances, toDatabases: Entrances]
+  readonly namesEngine: boolean
   readonly folder: string
   readonly port: number
   readonly readyOnce: 'consumes' | 'listens' | 'connects'
@@ -113,8 +117,8 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   // A program that listens may connect only for its first request.
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
-  const entrances = [toBrokers, toDatabases]
-  return new Instance({ server, gate, database, trails, followed, entrances, folder, port, readyOnce }, parts.signal)
+  const own = { server, gate, database, trails, followed, folder, port, namesEngine: namesEngine(allText) }
+  return new Instance({ ...own, readyOnce, entrances: [toBrokers, toDatabases] }, parts.signal)
 }
 
 export class Instance {
@@ -133,6 +137,7 @@ export class Instance {
   readonly #own: Own
   readonly #signal: AbortSignal
   #shouldRun = false
+  #mayHaveContainer: boolean
   /** The gate's counts when the process last started or ended. */
   #before = { consume: 0, toServers: 0 }
   readonly #cuts = new Set<number>()
@@ -141,6 +146,7 @@ export class Instance {
   constructor(own: Own, signal: AbortSignal) {
     this.#own = own
     this.#signal = signal
+    this.#mayHaveContainer = own.namesEngine
     this.name = own.server.name
     this.server = own.server
     this.gate = own.gate
@@ -207,6 +213,19 @@ export class Instance {
     await this.#cleanedUp
   }
 
+  async pause(): Promise<void> {
+    await Promise.all([this.server.pause(), signalContainers(this.#own.folder, 'pause')])
+  }
+
+  async resume(): Promise<void> {
+    await Promise.all([this.server.resume(), signalContainers(this.#own.folder, 'unpause')])
+  }
+
+  disconnectDatabases(): void {
+    const [, toDatabases] = this.#own.entrances
+    if (toDatabases.reset() > 0) this.#note('reset')
+  }
+
   /** Resets its connections, and returns their number. */
   disconnect(onlyWriters: boolean): number {
     if (!onlyWriters || this.gate.heldWriters.length > 0) this.#note('reset')
@@ -238,6 +257,8 @@ export class Instance {
 
   async #cleanUp(): Promise<void> {
     killMarked(this.#own.folder)
+    this.#mayHaveContainer ||= !(await until(LINGER, () => this.connections === 0))
+    if (this.#mayHaveContainer) await signalContainers(this.#own.folder, 'kill')
     if (!(await until({ ...CLOSE, signal: this.#signal }, () => this.connections === 0))) this.hasOutlivedCommand = true
     else for (const timeout of await this.#own.followed.expire()) this.shortened.add(timeout)
   }

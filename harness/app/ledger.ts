@@ -11,6 +11,8 @@ type Input = {
   /** The index of the step since which the result is missing, and of the step in which a second one came. */
   missingSince?: number | undefined
   twiceSince?: number | undefined
+  /** The result was missing since this step, and still was when ordeal next restarted the service or cut its connections. */
+  strandedBy?: number | undefined
 }
 
 /** The pace of the service is measured over this time. */
@@ -100,6 +102,20 @@ export class Ledger {
 
   missingBetween(afterId: number, lastId = Infinity): readonly Input[] {
     return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
+  }
+
+  /** The inputs that the service has passed, and whose results are still missing. */
+  get blamed(): readonly Input[] {
+    return [...this.missing].filter(({ missingSince }) => missingSince !== undefined)
+  }
+
+  noteStranded(): void {
+    for (const input of this.blamed) input.strandedBy ??= input.missingSince
+  }
+
+  /** Returns the number of inputs that this step has stranded, and that have had their results since. */
+  freedAfter(step: number): number {
+    return [...this.inputs.values()].filter(({ strandedBy, results }) => strandedBy === step && results > 0).length
   }
 
   /** Blames this step for the duplicates, and the missing results up to `lastId`, that no earlier step was blamed for. */

@@ -1,7 +1,7 @@
 /** Infers why an input was lost from what the relays saw of that input. The service's habits only choose among causes that fit it. */
 import { lowerBound } from '../core/lower-bound.ts'
 import { BROKERS, type Habit, type InputEvent, type ServiceMistake, type TriedStep } from '../core/results/service.ts'
-import { namesRow, type Trails } from './trails.ts'
+import type { Trails } from './trails.ts'
 
 export type Evidence = {
   readonly step: TriedStep['name']
@@ -79,8 +79,6 @@ function causeOfGivingUp(attempts: Attempts, evidence: Evidence): ServiceMistake
 }
 
 type OfProducer = Pick<Evidence, 'step' | 'habits'> & {
-  /** If the service shows an outbox, it takes this many requests to a database to store an event there and take it out. */
-  readonly outboxRequests: number | undefined
   /** Each input must have this many events. */
   readonly events: number
   readonly isAccepted: boolean
@@ -90,17 +88,21 @@ type OfProducer = Pick<Evidence, 'step' | 'habits'> & {
 
 /** The input was a request, so no broker brings it again. */
 export function causeInProducer(trail: readonly InputEvent[], evidence: OfProducer): ServiceMistake | undefined {
-  const { outboxRequests, events, isAccepted, lacksRow } = evidence
+  const { events, isAccepted, lacksRow } = evidence
   if (lacksRow) return 'publishes-first'
   const passed = trail.filter(({ what }) => what === 'passed')
   const isPublished = passed.filter(({ place }) => place === BROKERS).length >= events
   const habit = isPublished ? causeOfVanishing(evidence) : undefined
   if (habit !== undefined) return habit === 'no-confirms' ? 'unsafe-send' : habit
-  if (outboxRequests === undefined && !isAccepted) return 'dual-write'
-  // The brokers may have confirmed the event, and lost it themselves.
-  if (isPublished) return undefined
-  if (outboxRequests === undefined) return 'early-answer'
-  return passed.filter(namesRow).length >= outboxRequests ? 'clears-outbox-early' : undefined
+  return !isAccepted && stoppedHalfway(trail) ? 'dual-write' : undefined
+}
+
+/** True if one of the handler's own requests passed, and its last one did not. A poller's requests come after the answer, or from elsewhere. */
+function stoppedHalfway(trail: readonly InputEvent[]): boolean {
+  const own = trail.filter(({ instance }) => instance === trail[0]?.instance)
+  const end = indexIn(own, 'answered', 'killed', 'exited')
+  const requests = own.slice(0, end < 0 ? undefined : end).filter((event) => isRequest(event) && !event.follows)
+  return requests.some(({ what }) => what === 'passed') && requests.at(-1)?.what !== 'passed'
 }
 
 /** Every request of the input has passed the relay, so its result was lost behind it. */

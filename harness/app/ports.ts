@@ -5,12 +5,16 @@ import type { App } from './app.ts'
 import type { Gate } from './gate.ts'
 import type { Instance } from './instance.ts'
 import { aimAt } from './points.ts'
+import { sendSingles } from './single-inputs.ts'
+import { SlowConnections } from './slow-connections.ts'
 
 /** Kafka Connect commits only every 60 s. */
 export const SLOWEST_COMMIT_MS = 70_000
+const NO_DATABASE: Measurement = { holds: false, detail: 'the service has not connected through {relay:HOST:PORT}' }
 
 export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts {
   const measured = new Map<number, Measurement>()
+  const slowed = new Map<number, () => void>()
   const instancesIn = (part: object) =>
     app.instances.filter(({ name }) => 'nodes' in part && (part.nodes as string[]).includes(name))
   return {
@@ -18,19 +22,18 @@ export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts 
     names: [...ofBrokers.names, 'requests'],
     async perform(step) {
       const hit = instancesIn(step)
+      if (interrupts(step)) await app.noteStranded()
       if (hit.length === 0) {
         await app.traffic?.awaitStored?.()
         return ofBrokers.perform(step)
       }
-      if (step.port === 'requests') measured.set(step.fault, await actOnRequests(app, step, hit))
+      if (step.port === 'requests') measured.set(step.fault, await actOnRequests(app, step, hit, slowed))
       else if (step.port === 'shutdown') {
         await Promise.all(hit.map((each) => each.shutDown()))
         if (hit.length === app.instances.length) await Promise.all(app.feeds.map((feed) => feed.openSpare()))
       } else if (step.port === 'process' && step.do !== 'power') {
         const { do: what } = step
-        await Promise.all(
-          hit.map((each) => (what === 'pause' || what === 'resume' ? each.server[what]() : each[what]())),
-        )
+        await Promise.all(hit.map((each) => each[what]()))
       } else throw noSuchPort(step.port)
     },
     async measure(check) {
@@ -43,7 +46,19 @@ export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts 
   }
 }
 
-async function actOnRequests(app: App, step: StepOf<'requests'>, hit: readonly Instance[]): Promise<Measurement> {
+/** True if the step restarts the service or a broker, or cuts a connection between them. */
+function interrupts(step: Parameters<AsyncPorts['perform']>[0]): boolean {
+  if (step.port === 'requests') return ['disconnect', 'fail-outputs', 'refuse', 'refuse-database'].includes(step.do)
+  return step.port === 'shutdown' || (step.port === 'process' && (step.do === 'kill' || step.do === 'power'))
+}
+
+/** `slowed` has the function that ends each fault with a slow connection. */
+async function actOnRequests(
+  app: App,
+  step: StepOf<'requests'>,
+  hit: readonly Instance[],
+  slowed: Map<number, () => void>,
+): Promise<Measurement> {
   const total = (count: (instance: Instance) => number) => hit.reduce((sum, each) => sum + count(each), 0)
   switch (step.do) {
     case 'backlog': {
@@ -64,6 +79,7 @@ async function actOnRequests(app: App, step: StepOf<'requests'>, hit: readonly I
     case 'pass':
       for (const each of hit) each.cutOff(step.fault, false)
       for (const { gate } of hit) gate.release(step.fault)
+      slowed.get(step.fault)?.()
       return { holds: false, detail: null }
     case 'hold':
       // The phase without faults has waited for both kinds of request.
@@ -76,15 +92,53 @@ async function actOnRequests(app: App, step: StepOf<'requests'>, hit: readonly I
         'refusal',
         app.count('separateOutputs') === 0 && 'no connection carries only outputs',
       )
-    case 'hold-one': {
-      if (app.points.length === 0) app.learnPoints()
-      const point = app.points[step.point - 1]
-      if (point === undefined) return { holds: false, detail: { points: app.points.length } }
-      const beganMs = performance.now()
-      const isNew = (id: number) => app.feeds.some(({ ledger }) => (ledger.inputs.get(id)?.sentMs ?? 0) > beganMs)
-      return holdAt(app, step.fault, hit, aimAt(point, isNew), false)
-    }
+    case 'refuse-database':
+      if (app.count('toDatabases') === 0) return NO_DATABASE
+      for (const each of hit) each.disconnectDatabases()
+      return holdAt(app, step.fault, hit, 'no-database', false)
+    case 'slow-connection':
+      return slowDown(app, hit, (end) => slowed.set(step.fault, end))
+    case 'hold-one':
+      return holdPoint(app, step.fault, hit, step.point)
   }
+}
+
+function newInputsOf({ feeds }: App): (id: number) => boolean {
+  const beganMs = performance.now()
+  return (id) => feeds.some(({ ledger }) => (ledger.inputs.get(id)?.sentMs ?? 0) > beganMs)
+}
+
+async function holdPoint(app: App, fault: number, hit: readonly Instance[], number: number): Promise<Measurement> {
+  if (app.points.length === 0) app.learnPoints()
+  const point = app.points[number - 1]
+  if (point === undefined) return { holds: false, detail: { points: app.points.length } }
+  let isOver = false
+  const holding = holdAt(app, fault, hit, aimAt(point, newInputsOf(app)), false).finally(() => (isOver = true))
+  const [measurement] = await Promise.all([holding, point.rank && sendSingles(app, () => isOver)])
+  return measurement
+}
+
+async function slowDown(app: App, hit: readonly Instance[], onEnd: (end: () => void) => void): Promise<Measurement> {
+  if (app.count('toDatabases') === 0) return NO_DATABASE
+  const slow = new SlowConnections(app, newInputsOf(app))
+  const use = (connections: SlowConnections | undefined): void => {
+    for (const { gate } of hit) gate.slow = connections
+    for (const feed of app.feeds) feed.mayOverlap = connections !== undefined
+  }
+  use(slow)
+  onEnd(() => {
+    use(undefined)
+    slow.end()
+  })
+  const endMs = performance.now() + requestWaitMs(app)
+  const isChosen = () => app.rankedPoints.every(({ place }) => slow.places.has(place)) || performance.now() > endMs
+  if (!isChosen()) await sendSingles(app, isChosen)
+  await until({ withinMs: Math.max(0, endMs - performance.now()), signal: app.signal }, () => slow.places.size > 0)
+  return { holds: slow.places.size > 0, detail: { databases: [...slow.places] } }
+}
+
+function requestWaitMs({ scenario, quietMs }: App): number {
+  return scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, quietMs)
 }
 
 /** Begins a hold, and waits until a request has met it, unless there is a reason why none will. */
@@ -98,7 +152,6 @@ async function holdAt(
   const held = () => hit.reduce((sum, { gate }) => sum + gate.heldBy(fault), 0)
   for (const { gate } of hit) gate.hold(fault, kind)
   if (whyIdle) return { holds: true, changedNothing: true, detail: whyIdle }
-  const withinMs = app.scenario.recoveryMs ?? Math.max(SLOWEST_COMMIT_MS, app.quietMs)
-  await until({ withinMs, signal: app.signal }, () => held() > 0)
+  await until({ withinMs: requestWaitMs(app), signal: app.signal }, () => held() > 0)
   return { holds: held() > 0, detail: { held: held() } }
 }

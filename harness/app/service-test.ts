@@ -24,8 +24,6 @@ export type ServiceTest = {
   readonly ignoredSettings: readonly IgnoredSetting[]
   /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
   start: { readonly consumers: number; readonly timeMs: number }
-  /** Even without faults, the events did not follow directly on one write of their inputs, so a poller may send them. */
-  comesApart?: boolean
   /** The quiet time after the last restart, if results were missing that an outbox could have had. */
   outboxWaitMs?: number
 }

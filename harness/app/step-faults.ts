@@ -4,9 +4,11 @@ import type { ServiceSupport } from '../contracts/service-support.ts'
 import { sleep, until } from '../contracts/until.ts'
 import type { HeldRequests } from '../core/faults/requests.ts'
 import { listed } from '../core/listed.ts'
-import { placeText, type TriedServicePoint } from '../core/results/service.ts'
-import { APP, type StepName } from '../core/service.ts'
+import { BROKERS, placeText, type ServicePoint, type TriedServicePoint } from '../core/results/service.ts'
+import { APP, mayHaveOutbox, type StepName } from '../core/service.ts'
 import type { App } from './app.ts'
+import { busyPlaces } from './points.ts'
+import { slowDelayMs } from './slow-connections.ts'
 import type { StepStage } from './step-stage.ts'
 import type { BegunStep } from './steps.ts'
 
@@ -18,6 +20,10 @@ const POINT_HOLD = { leastMs: 1_500, commits: 2 * TIMER_MARGIN }
 const POINTS_AT_EACH_END = 3
 /** A service that has had outputs gets at least this long for its next one, since inputs may be rare and the machine busy. */
 const NEXT_OUTPUT_MS = 10_000
+/** The slow connection has time for this many whole delays. */
+const SLOW_REQUESTS = 5
+/** The database stays away for this share of the setting `outage`. */
+const DATABASE_SHARE = 1 / 3
 const WAITING = { inputs: 3, withinMs: 3_000 }
 /** A killed leader stays dead until another broker leads, but for no longer than this. */
 const FAILOVER = { everyMs: 500, withinMs: 20_000 }
@@ -57,6 +63,8 @@ export const STEP_FAULTS: { readonly [name in StepName]: (trial: StepTrial) => W
       : `the ${trial.app.takesRequests ? 'service' : 'broker'} did not take the backlog`,
   'refuse-outputs': refuseOutputs,
   'kill-brokers': killBrokers,
+  'slow-database': slowDatabase,
+  'refuse-database': refuseDatabase,
 }
 
 async function throughRelay(trial: StepTrial, injectFaults: (trial: StepTrial) => Why): Why {
@@ -90,6 +98,7 @@ async function killBeforeOutputs(trial: StepTrial): Why {
   })
   if (points.length > 0) step.points = points
   trial.notChecked.push(...gapsOf(app, points))
+  const unheld = unheldDatabases(app)
   const why = (await hold(trial, 'outputs', longHoldMs(trial))) ?? (await end(trial, 'kill'))
   if (why !== undefined) return why
   for (const [i, point] of points.entries()) {
@@ -101,7 +110,20 @@ async function killBeforeOutputs(trial: StepTrial): Why {
     if (missed !== undefined) return missed
     points[i] = { ...point, outcome: 'reached', lost: app.feeds.flatMap(({ ledger }) => ledger.open) }
   }
-  return undefined
+  return unheld.length === 0
+    ? undefined
+    : `ordeal could not tell which requests to ${listed(unheld)} belong to an input`
+}
+
+/** Returns the busy databases if no single request to any of them can be held. Any request will do for one that has no results. */
+function unheldDatabases(app: App): readonly string[] {
+  const canBeHeld = (point: ServicePoint) => isOfInput(point) || app.scenario.results === undefined
+  if (app.points.some((point) => point.place !== BROKERS && canBeHeld(point))) return []
+  return busyPlaces(app.trails, app.handled).filter((place) => place !== BROKERS)
+}
+
+function isOfInput({ request, rank }: ServicePoint): boolean {
+  return (request ?? rank) !== undefined
 }
 
 async function killAt(trial: StepTrial, point: number): Why {
@@ -116,13 +138,12 @@ async function killAt(trial: StepTrial, point: number): Why {
 }
 
 function gapsOf({ trails }: App, points: readonly TriedServicePoint[]): readonly string[] {
-  const isSeen = (place: string) => points.some((point) => point.place === place && point.request !== undefined)
+  const isSeen = (place: string) => points.some((point) => point.place === place && isOfInput(point))
   const blind = [...trails.requestsTo.keys()].filter((place) => !isSeen(place)).map(placeText)
   const leftOut = points.flatMap(({ outcome }, i) => (outcome === 'left-out' ? String(i + 1) : []))
   return [
     blind.length > 0 &&
-      `For most inputs, ordeal saw no request to ${listed(blind)} with their id, so it did not kill the service between two such requests. ` +
-        'TLS and compression hide ids.',
+      `For most inputs, ordeal saw no request to ${listed(blind)} with their id, so it did not kill the service between two such requests.`,
     leftOut.length > 0 &&
       `An input has ${points.length} points, and ordeal left out ${listed(leftOut)}. A plan can try one, with hold-request and kill.`,
   ].filter((sentence) => sentence !== false)
@@ -145,6 +166,24 @@ async function refuseOutputs(trial: StepTrial): Why {
     notChecked.push('Some outputs share a connection with the inputs, so ordeal did not let those fail for a while.')
   if (!(await inject(trial, 'refuse-outputs'))) return 'no outputs came that could fail'
   await sleep(trial.outageMs, stage.over)
+  return undefined
+}
+
+async function slowDatabase(trial: StepTrial): Why {
+  const { app, stage, step } = trial
+  if (!app.points.some((point) => point.place !== BROKERS && isOfInput(point))) step.outcome = 'not-checked'
+  else if (await inject(trial, 'slow-connection')) await sleep(SLOW_REQUESTS * slowDelayMs(app), stage.over)
+  else return 'no new input caused a request to the database'
+  return undefined
+}
+
+/** `refuse-outputs` has let a plain consumer's writes fail already. */
+async function refuseDatabase(trial: StepTrial): Why {
+  const { app, stage, step, outageMs } = trial
+  const publishes = app.onlyProduces || mayHaveOutbox(app.scenario)
+  if (!publishes || app.count('toDatabases') === 0) step.outcome = 'not-checked'
+  else if (await inject(trial, 'refuse-database')) await sleep(DATABASE_SHARE * outageMs, stage.over)
+  else return 'no request to the database came that could fail'
   return undefined
 }
 

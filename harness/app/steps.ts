@@ -152,7 +152,9 @@ export class StepRunner implements ServiceSteps {
       if (step.outcome === 'not-reached') step.outcome = 'reached'
       delete step.why
     }
-    await healAndRecover()
+    // The service has worked since the last step, and this one has done nothing to it.
+    if (step.outcome === 'not-checked' && step !== this.tried[0]) step.recoveredNs = stage.nowNs()
+    else await healAndRecover()
   }
 
   async #recover(step: BegunStep, { nowNs, over }: Pick<StepStage, 'nowNs' | 'over'>): Promise<void> {

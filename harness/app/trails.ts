@@ -2,6 +2,7 @@
 import type { Message, ServiceRequest } from '../contracts/service-support.ts'
 import { BROKERS, type InputEvent } from '../core/results/service.ts'
 import { idsInRequest } from './ids.ts'
+import { type Rank, Ranks } from './ranks.ts'
 
 /** A request is known by its place, and by its number among the requests to that place which name the same input. */
 export type Position = {
@@ -20,6 +21,8 @@ export type TracedRequest = {
   /** The output goes where none went without faults, as a retry or a dead letter does. */
   readonly isDetour: boolean
   readonly positions: readonly Position[]
+  /** The request shows no id, but belongs to the single input that is under way. */
+  readonly rank?: Rank | undefined
   note(what: 'passed' | 'held' | 'failed'): void
 }
 
@@ -43,9 +46,6 @@ const SEARCHED_BYTES = 512
 /** An instance has left an acknowledged input behind if it has finished another one this much later. */
 const LEFT_BEHIND_MS = 10_000
 
-/** An event that the handler of its input publishes follows the handler's previous request within this time. */
-const AT_ONCE_MS = 100
-
 export class Trails {
   /** The kinds of event that any input has had. The absence of another kind proves nothing, since the relay may be unable to see it. */
   readonly seen: Set<InputEvent['what']> = new Set()
@@ -53,6 +53,7 @@ export class Trails {
   readonly positions: Map<string, Position[]> = new Map()
   /** The number of requests to each place that could carry results. Those before the first input, such as migrations, could not. */
   readonly requestsTo: Map<string, number> = new Map()
+  readonly ranks: Ranks = new Ranks()
   /** While this is set, the destinations of outputs are taken for the usual ones. */
   isCalm = true
   readonly #usualDestinations = new Set<string>()
@@ -72,6 +73,7 @@ export class Trails {
 
   tap(instance: string, place: string): Tap {
     let previous: readonly Position[] = []
+    const rankOf = place === BROKERS ? undefined : this.ranks.reader(place, this.#inputs.haveBegun)
     return {
       noteDelivery: (message) => {
         for (const input of this.#inputs.namedBy(message)) this.#note(input, { what: 'delivered', instance })
@@ -88,45 +90,14 @@ export class Trails {
         })
         const positions = [...previous, ...followed.map((each) => ({ ...each, follows: true, text }))]
         for (const position of positions) this.#positionsOf(position.input, instance).push(position)
-        return this.#traced(instance, place, positions, request)
+        const rank = rankOf?.(ids.length > 0 ? undefined : bytes, text)
+        return { ...this.#traced(instance, place, positions, request), rank }
       },
     }
   }
 
   noteCall(input: number, instance: string, what: 'requested' | 'answered', text?: string): void {
     this.#note(input, { what, instance, ...(text && { text }) })
-  }
-
-  /** True if the input's handler itself has published its event, and has made too few requests to a database for an outbox. */
-  isPublishedAtOnce(input: number): boolean {
-    const [before, after] = aroundPublish(this.of(input))
-    return (
-      before.length > 0 &&
-      before.every(
-        ({ what, instance }) => what !== 'answered' && what !== 'acknowledged' && instance === after[0]?.instance,
-      ) &&
-      this.#timeOf(after[0]) - this.#timeOf(before.at(-1)) < AT_ONCE_MS &&
-      this.of(input).filter(namesRow).length === 1
-    )
-  }
-
-  /** If most of these finished inputs went through an outbox, returns the fewest requests to a database with which one did. */
-  outboxRequests(inputs: readonly number[]): number | undefined {
-    const passed = inputs.map((input) => this.of(input).filter(({ what }) => what === 'passed'))
-    const trails = passed.filter((events) => this.#showsOutbox(events))
-    if (2 * trails.length <= inputs.length) return undefined
-    return trails.reduce((fewest, events) => Math.min(fewest, events.filter(namesRow).length), Infinity)
-  }
-
-  /**
-   * An outbox is written before the event is published, and cleared afterwards. The clearing may name the event by an id of its own.
-   * Then a second row shows the outbox, together with a publish that did not follow it at once.
-   */
-  #showsOutbox(events: readonly InputEvent[]): boolean {
-    const [before, after] = aroundPublish(events)
-    const isPolled = this.#timeOf(after[0]) - this.#timeOf(before.at(-1)) >= AT_ONCE_MS
-    const rows = before.filter(namesRow).length
-    return after.some(namesRow) ? rows > 0 : rows > 1 && isPolled
   }
 
   /** Adds a fault or an exit to the trail of each input that the instance may still be working on. `isHolding` says that a hold is in force there. */
@@ -188,17 +159,6 @@ export class Trails {
     entryOf(this.#events, input, []).push(event)
     entryOf(this.#touched, event.instance, new Set()).add(input)
   }
-}
-
-/** True for a request to a database that has the input's id. */
-export function namesRow({ place = BROKERS, follows }: InputEvent): boolean {
-  return place !== BROKERS && !follows
-}
-
-/** Splits a trail before its first output to the brokers. Without one, both parts are empty. */
-function aroundPublish(events: readonly InputEvent[]): readonly [readonly InputEvent[], readonly InputEvent[]] {
-  const at = events.findIndex(({ place }) => place === BROKERS)
-  return at < 0 ? [[], []] : [events.slice(0, at), events.slice(at)]
 }
 
 function mayBeResult(place: string, { kind }: ServiceRequest): boolean {

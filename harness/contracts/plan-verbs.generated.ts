@@ -127,4 +127,8 @@ export type DeclaredVerbs = {
   holdRequest(nodes: Nodes, options?: FaultOptions & Given<{ point?: number }>): Verb
   /** Resets the connection of each result of your service (--app), unless inputs come over it too. */
   refuseOutputs(nodes: Nodes, options?: FaultOptions): Verb
+  /** Resets every connection of your service (--app) to a relayed database, and each new one. */
+  refuseDatabase(nodes: Nodes, options?: FaultOptions): Verb
+  /** Delays each request on one connection of your service (--app) to a relayed database, so that a transaction commits late. */
+  slowConnection(nodes: Nodes, options?: FaultOptions): Verb
 }

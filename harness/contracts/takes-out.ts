@@ -38,8 +38,9 @@ export function sparedBy(
   return needs.every((port) => NETWORK_PORTS.includes(port)) ? [] : standInsOf(nodes, roles)
 }
 
-export const FOR_INSTANCES =
-  'Use kill, pause or graceful-stop. A plan also has isolate, hold-outputs, hold-commits, hold-request, fail-outputs, refuse-outputs, disconnect and backlog.'
+export const FOR_INSTANCES: string =
+  'Use kill, pause or graceful-stop. A plan also has isolate, hold-outputs, hold-commits, hold-request, fail-outputs, refuse-outputs, ' +
+  'refuse-database, slow-connection, disconnect and backlog.'
 
 /**
  * Returns true if the family's faults work on the instances of the user's service, which are local processes.

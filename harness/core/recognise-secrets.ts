@@ -59,13 +59,53 @@ const PLAIN_WORD = /^[a-z]+$/
 /** A value that has one of ordeal's placeholders is either hidden already, or no constant. */
 const HAS_PLACEHOLDER = /\{[a-z-]+(:[^{}\s]*)?\}/
 
-/** Replaces the values that a command gives to variables whose names mark them as secrets, as in `STRIPE_KEY=x ./billing`. */
-export function replaceAssigned(command: string, replace: (name: string, value: string) => string): string {
+/** Each of these matches the name of a field, what lies before its value, and the value. */
+const FIELDS = [
+  // A header on a line of its own, and one in curl's option.
+  /(?<=^[ \t]*)([\w-]+)([ \t]*:[ \t]*["']?)([^\s"'](?:[^\r\n]*[^\s"'])?)/gm,
+  /(?<=(?:-H|--header)[= ]*')([\w-]+)(: *)([^']+)/g,
+  /(?<=(?:-H|--header)[= ]*")([\w-]+)(: *)((?![^"]*[$`])[^"]+)/g,
+  /(?<=(?:-H|--header)[= ]*)([A-Za-z][\w-]*)(:)((?![$`])[^\s'";&|<>()]+)/g,
+  /(?<=\s(?=--cookie)--|\s-(?=b\s))(cookie|b)([= ]+['"]?)((?![^'"\s]*[$`])[\w-]+=[^'"\s;]+(?:; *[\w-]+=[^'"\s;]+)*)/g,
+  // A field of JSON, also within the double quotes of a shell.
+  /(?<=")([\w.-]+)("\s*:\s*")((?:\\.|[^"\\])+)/g,
+  /(?<=\\")([\w.-]+)(\\"\s*:\s*\\")((?![$`])[^"\\]+)/g,
+]
+const COOKIES = /^(b|(set-)?cookie)$/i
+
+type Replace = (name: string, value: string) => string
+
+function replaceInFields(text: string, replace: Replace): string {
+  const hidden = (name: string, value: string): string => {
+    if (COOKIES.test(name) && /^[\w-]+=/.test(value))
+      return value.replace(/(?<=(?:^|; *)[\w-]+=)[^;]+/g, (each) =>
+        HAS_PLACEHOLDER.test(each) ? each : replace('cookie', each),
+      )
+    // A message has a `key`, which is no secret.
+    const isSecret = /authorization$/i.test(name) || (!/^keys?$/i.test(name) && holdsSecret(name, value))
+    return isSecret && !HAS_PLACEHOLDER.test(value) ? replace(name, value) : value
+  }
+  return FIELDS.reduce(
+    (rest, field) =>
+      rest.replace(field, (_, name: string, between: string, value: string) => name + between + hidden(name, value)),
+    text,
+  )
+}
+
+/**
+ * Replaces the values that a command or a message gives to variables, headers, cookies and fields of JSON whose names mark them as
+ * secrets, as in `STRIPE_KEY=x ./billing`.
+ */
+export function replaceAssigned(text: string, replace: Replace): string {
+  return replaceInVariables(replaceInFields(text, replace), replace)
+}
+
+function replaceInVariables(command: string, replace: Replace): string {
   return command.replace(ASSIGNMENT, (whole, name: string, single?: string, double?: string, bare?: string) => {
     const value = single ?? double ?? bare ?? ''
     const quote = bare === undefined ? whole.slice(-1) : ''
     const isSecret = !PLAIN_WORD.test(name) && !HAS_PLACEHOLDER.test(value) && holdsSecret(name, value)
     // Another value may hold assignments itself, as JAVA_OPTS does.
-    return `${name}=${quote}${isSecret ? replace(name, value) : replaceAssigned(value, replace)}${quote}`
+    return `${name}=${quote}${isSecret ? replace(name, value) : replaceInVariables(value, replace)}${quote}`
   })
 }

@@ -68,9 +68,11 @@ export const STEP_TITLES = {
   shutdown: 'send a backlog, and stop the service with SIGTERM',
   'refuse-outputs': 'let the outputs keep failing',
   'kill-brokers': 'kill brokers, and start them again',
+  'slow-database': 'slow one connection to the database, so that its transaction commits late',
+  'refuse-database': 'take the database away from a service that publishes events',
 } as const
 
-/** The step `refuse-outputs` lasts this long, which outlasts the usual retries. */
+/** The step `refuse-outputs` lasts this long, which outlasts the usual retries. `refuse-database` lasts a third of it. */
 export const USUAL_OUTAGE = '15s'
 
 export type StepName = keyof typeof STEP_TITLES

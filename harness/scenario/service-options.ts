@@ -28,6 +28,7 @@ const EXAMPLE = "Example: --system kafka --app 'BROKERS={brokers} ./billing' --f
 const OF_REQUESTS = "Example: --app './shop {port} {brokers}' --from 'POST /orders' --to placed"
 const STEP_FAMILIES = [
   ...['hold-outputs', 'hold-commits', 'hold-request', 'fail-outputs', 'refuse-outputs'],
+  ...['refuse-database', 'slow-connection'],
   ...['cut-off', 'disconnect', 'backlog', 'kill', 'graceful-stop'],
 ]
 const MAY_HAVE_SECRETS = ['app', 'message', 'results', 'encode', 'decode'] as const

@@ -70,6 +70,26 @@ export const refuseOutputs: PlanFamily = {
   heal: holdOutputs.heal,
 }
 
+export const refuseDatabase: PlanFamily = {
+  ...onRequests(
+    'refuse-database',
+    'resets every connection of your service (--app) to a relayed database, and each new one',
+    'The database refused {nodes}',
+  ),
+  apply: ({ id, hit }) => [{ port: 'requests', do: 'refuse-database', fault: id, nodes: hit }],
+  heal: holdOutputs.heal,
+}
+
+export const slowConnection: PlanFamily = {
+  ...onRequests(
+    'slow-connection',
+    'delays each request on one connection of your service (--app) to a relayed database, so that a transaction commits late',
+    'One connection of {nodes} to a database was slow',
+  ),
+  apply: ({ id, hit }) => [{ port: 'requests', do: 'slow-connection', fault: id, nodes: hit }],
+  heal: holdOutputs.heal,
+}
+
 export const cutOff: PlanFamily = {
   ...onRequests(
     'cut-off',

@@ -3,7 +3,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { BROKERS, type InputEvent, type LossCause, type TriedServicePoint } from '../../harness/core/results/service.ts'
 import { requestOf } from '../../harness/core/service.ts'
 import { counted } from '../format.ts'
-import { fixedSteps, isHalfDone, lossCauses, pointName, pointOutcome, worstStep } from '../service-steps.ts'
+import { fixedSteps, isHalfDone, lossCauses, lossWord, pointName, pointOutcome, worstStep } from '../service-steps.ts'
 import { visibleLine } from '../visible.ts'
 import { tag } from './blocks.ts'
 import { attribute, type Content, html } from './markup.ts'
@@ -21,7 +21,9 @@ export function inputStories(record: RunRecord): Content {
   const cause = causes.find(({ mistake }) => mistake !== undefined) ?? causes[0]
   const points = fixedSteps(record).flatMap((each) => each.points ?? [])
   const during = step?.name === 'faults' ? '' : ` in the step ${step?.name}`
-  const fate = isHalfDone(cause?.inputs[0], record) ? 'left half done' : 'lost'
+  const fate = isHalfDone(cause?.inputs[0], record)
+    ? 'left half done'
+    : lossWord(record).replace('missing', 'left without a result')
   const arrival = requestOf(record.scenario.from)
     ? { from: CLIENT, label: 'requested' }
     : { from: BROKERS, label: 'delivered' }

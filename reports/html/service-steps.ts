@@ -7,8 +7,8 @@ import { backlogOf } from '../backlog.ts'
 import type { FaultView } from '../fault-view.ts'
 import { capitalized, count } from '../format.ts'
 import type { RunLog } from '../log-window.ts'
-import { conditionRows } from '../service-conditions.ts'
-import { aloneOption, causesText, fixedSteps, furtherAdvice, stepOutcome } from '../service-steps.ts'
+import { conditionRows, untriedRows } from '../service-conditions.ts'
+import { aloneOption, causesText, fixedSteps, furtherAdvice, lossWord, stepOutcome } from '../service-steps.ts'
 import { clipped, visibleLine } from '../visible.ts'
 import { px } from './axis.ts'
 import { card, note, scrollable, tag } from './blocks.ts'
@@ -58,7 +58,7 @@ export function serviceFigure(
   const key = legend([
     html`<span>Inputs so far:</span>`,
     [boxEntry('ok', 'a result was read'), boxEntry('backlog', 'none was read yet')],
-    lost.size > 0 && boxEntry('found', 'accepted here, and lost'),
+    lost.size > 0 && boxEntry('found', `accepted here, and ${lossWord(record)}`),
     squeezed.length > 0 && boxEntry('gap', 'a long time, drawn shorter'),
     fixedSteps(record).length > 0 && html`<span>Numbers are steps.</span>`,
   ])
@@ -99,6 +99,6 @@ export function serviceSteps(record: RunRecord, anomaly: string | undefined): Co
       scrollable('Table of the steps', table(shown, steps), 'flowing'),
       note('The option below a step runs it alone.'),
     ],
-    conditionRows(record).map(({ text }) => note(text)),
+    [...conditionRows(record), ...untriedRows(record)].map(({ text }) => note(text)),
   ]
 }

@@ -53,7 +53,7 @@ import {
 } from '../run-sentences.ts'
 import { safetyRows } from '../safety-sentences.ts'
 import { LOG_LINES } from '../server-log.ts'
-import { conditionRows } from '../service-conditions.ts'
+import { conditionRows, untriedRows } from '../service-conditions.ts'
 import { fixedSteps } from '../service-steps.ts'
 import { stageTimes, totalTime } from '../timings.ts'
 import { damagesOf, totalsText } from '../total-sentences.ts'
@@ -114,6 +114,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
       idleCutWarnings(record.faults).concat(record.closing?.warning ?? [])
     ).flatMap((text) => rows('warning', text, paint)),
     ...riskRows(record, diagnosis?.next, paint),
+    ...shortLines(untriedRows(record), 0, paint),
     ...pathLines(record, options, paint),
   ]
   if (options.verbose === true)

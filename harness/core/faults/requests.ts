@@ -6,9 +6,10 @@ export type HeldRequests = 'outputs' | 'commits'
 /** It holds if this fault has held a request, cut or reset a connection, or sent its backlog. */
 export type RequestsCheck = { readonly port: 'requests'; readonly fault: number }
 
-/** The steps `hold`, `hold-one`, `refuse` and `cut-off` stay in force until the step `pass` ends them. The first three wait for a request to hit. */
+/** Holds, refusals, `slow-connection` and `cut-off` stay in force until the step `pass` ends them. All but the last wait for a request to hit. */
 export type RequestsStep = RequestsCheck & { readonly nodes: readonly string[] } & (
     | { readonly do: 'hold'; readonly kind: HeldRequests }
     | { readonly do: 'hold-one'; readonly point: number }
+    | { readonly do: 'refuse-database' | 'slow-connection' }
     | { readonly do: 'refuse' | 'cut-off' | 'pass' | 'disconnect' | 'fail-outputs' | 'backlog' }
   )

@@ -36,13 +36,12 @@ export type ServiceMistake =
   | 'stuck'
   /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
   | 'not-idempotent'
-  /** The service commits a row and then publishes its event, without storing the event for a retry. */
+  /** One result was stored, although a later request of the same handler was blocked. */
   | 'dual-write'
   /** It publishes an event before the row is committed. */
   | 'publishes-first'
-  /** It answers a request with a success before the results are stored. */
+  /** No trail proves these two, so only the records of earlier releases have them. */
   | 'early-answer'
-  /** It takes an event out of its outbox before the broker has it. */
   | 'clears-outbox-early'
   /** These two are mistakes of a producer. */
   | 'unsafe-send'
@@ -60,9 +59,11 @@ export type ServicePoint = {
   readonly place: string
   /**
    * The request has this number among those to its place that name the input, or it directly follows the one that has.
-   * If the requests to the place show no ids, this is absent, and any of them counts.
+   * A point with neither this nor `rank` stands for any request to the place.
    */
   readonly request?: { readonly number: number; readonly of: number; readonly follows: boolean }
+  /** The same for a request to a database that shows no id, among the others of that kind which a single input causes. */
+  readonly rank?: ServicePoint['request']
   /** The first readable text of such a request to a database. */
   readonly text?: string
 }

@@ -15,6 +15,8 @@ export type Totals = {
   readonly verb: string
   readonly acknowledged?: Count | undefined
   readonly lost?: Count | undefined
+  /** Those inputs may still wait in a service's outbox, so they are only known to be missing. */
+  readonly mayBeLate?: true
   /** This many more were not read at the end, so they may be lost or only late. */
   readonly unread?: number | undefined
   /** If only a sample of the acknowledged writes was checked, this many were read back and found. */
@@ -40,7 +42,7 @@ const UNEXPLAINED = ['nonlinearizable', 'lost-update']
 
 const WRITES = { noun: 'write', verb: 'acknowledged' }
 
-type Judged = Pick<RunRecord, 'results' | 'verdict' | 'service' | 'conditions'> & {
+type Judged = Pick<RunRecord, 'results' | 'verdict' | 'service' | 'conditions' | 'app'> & {
   readonly counts: Pick<RunRecord['counts'], 'byFunction'>
 }
 
@@ -81,6 +83,7 @@ export function totalsOf(record: Judged): Totals {
     acknowledged: acknowledged === undefined ? writesOf(record) : { count: acknowledged, isExact: true },
     lost: areAllLost ? { count: missing, isExact: true } : proved,
     unread: areAllLost ? 0 : Math.max(0, Math.min(unread, missing - (proved?.count ?? 0))),
+    ...(record.app?.outboxWaitMs !== undefined && proved?.count !== 0 && { mayBeLate: true }),
     duplicated: countOf('duplicated'),
     // Reads have missed the lost writes too, but checkers count each write only once.
     stale: countOf('stale', !proved?.count),

@@ -28,7 +28,13 @@ describeWithEngine('a service on a real broker', () => {
     expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
     // On RabbitMQ, this service publishes on the connection over which it consumes.
     const ofRefusal = system === 'kafka' ? 'reached' : 'not-checked'
-    expect(app.steps.map(({ outcome }) => outcome)).toEqual([...Array(4).fill('reached'), ofRefusal, 'reached'])
+    expect(app.steps.map(({ outcome }) => outcome)).toEqual([
+      ...Array(4).fill('reached'),
+      ofRefusal,
+      'reached',
+      'not-checked',
+      'not-checked',
+    ])
     expect(app.steps[1].points).toMatchObject([{ place: 'brokers', outcome: 'reached' }])
   })
 

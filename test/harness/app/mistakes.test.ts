@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { causeOfLoss, isOvertaken } from '../../../harness/app/mistakes.ts'
+import { causeInProducer, causeOfLoss, isOvertaken } from '../../../harness/app/mistakes.ts'
 
 /** A word is an event of app1. `held:db` is a request to a database, `held:brokers` one to a broker, and `app2/` names another instance. */
 function trail(words) {
@@ -76,4 +76,17 @@ it('an input is overtaken only by a finished one that the same acknowledgement c
   const of = (id) => [{ what: 'acknowledged', ...(id < 13 && { withLater: 14 }) }]
   const by = (finished) => isOvertaken(11, { of }, [finished])
   expect([10, 12, 13, 14].map(by)).toEqual([false, true, false, true])
+})
+
+it.each([
+  ['requested passed:db held:db killed', 'dual-write'],
+  ['requested passed:db failed:brokers answered', 'dual-write'],
+  // In the others, an outbox may still have the event.
+  ['requested passed:db answered held:brokers killed', undefined],
+  ['requested passed:db killed app2/held:brokers', undefined],
+  ['requested passed:db killed held:brokers killed', undefined],
+  ['requested passed:db held:db passed:db killed', undefined],
+  ['requested passed:db passed:db answered', undefined],
+])('a request that was not acknowledged, has a row and the trail "%s" has the cause %s', (words, cause) => {
+  expect(causeInProducer(trail(words), { step: 'disconnect', habits: [], events: 1, isAccepted: false })).toBe(cause)
 })

@@ -4,7 +4,6 @@ import { App } from '../../../harness/app/app.ts'
 import { endService } from '../../../harness/app/ending.ts'
 import { Feed } from '../../../harness/app/feed.ts'
 import { halfDoubts, halvesOf } from '../../../harness/app/halves.ts'
-import { Trails } from '../../../harness/app/trails.ts'
 import { sleep } from '../../../harness/contracts/until.ts'
 
 function skipWaits() {
@@ -13,15 +12,7 @@ function skipWaits() {
 }
 
 /** The first request gets no answer, and its event comes `lateMs` after a restart. Later events come at once, unless the restart breaks the service. */
-async function ended({
-  lateMs,
-  comesApart,
-  quiet = 'auto',
-  breaks = false,
-  places = [],
-  vanished = 0,
-  dropsLast = false,
-}) {
+async function ended({ lateMs, quiet = 'auto', breaks = false, places = [], vanished = 0, dropsLast = false }) {
   skipWaits()
   const scenario = { from: 'POST /orders', to: 'placed', results: 'rows', rate: 5, settings: { quiet } }
   const app = new App({ scenario, servers: { nodes: [] } })
@@ -54,7 +45,7 @@ async function ended({
   feed.rate = 0
   const broker = { backlog: async () => 0, leftovers: async () => places }
   const rest = { signal: app.signal, start: { consumers: 1, timeMs: 0 }, patienceMs: 5_000, ignoredSettings: [] }
-  const service = { app, feed, inputs, broker, comesApart, ...rest }
+  const service = { app, feed, inputs, broker, ...rest }
   const leftovers = await endService(service, 0, true)
   const halves = halvesOf(feed.ledger, 0, leftovers, true).map(({ name }) => name)
   const doubts = halfDoubts(feed.ledger, 0, leftovers).map(({ sentence }) => sentence)
@@ -62,17 +53,11 @@ async function ended({
 }
 
 it.each([
-  ['is sent at a restart', { lateMs: 5_000 }, [], 10_000],
-  ['never comes', { lateMs: Infinity }, ['row-without-event'], 10_000],
-  ['comes from a poller after 100 s', { lateMs: 100_000, comesApart: true }, [], 120_000],
-  ['never comes from a poller', { lateMs: Infinity, comesApart: true }, ['row-without-event'], 120_000],
-  [
-    "outlasts the user's quiet time",
-    { lateMs: 100_000, comesApart: true, quiet: '10s' },
-    ['row-without-event'],
-    10_000,
-  ],
-  ['is a dead letter', { lateMs: Infinity, places: [{ place: 'dead', kind: 'dead', messages: [{}] }] }, [], 10_000],
+  ['is sent at a restart', { lateMs: 5_000 }, [], 120_000],
+  ['comes from a poller after 100 s', { lateMs: 100_000 }, [], 120_000],
+  ['never comes', { lateMs: Infinity }, ['row-without-event'], 120_000],
+  ["outlasts the user's quiet time", { lateMs: 100_000, quiet: '10s' }, ['row-without-event'], 10_000],
+  ['is a dead letter', { lateMs: Infinity, places: [{ place: 'dead', kind: 'dead', messages: [{}] }] }, [], 120_000],
 ])('a row whose event %s', async (_, options, halves, waitMs) => {
   expect(await ended(options)).toEqual({ halves, doubts: [], waitMs, unsettled: null })
 })
@@ -91,44 +76,4 @@ it.each([
   ['an outbox may still have the events of the last inputs', { lateMs: 5_000, dropsLast: true }],
 ])('a missing event proves nothing if %s', async (unsettled, options) => {
   expect(await ended(options)).toMatchObject({ halves: [], unsettled })
-})
-
-const ID = 123_456_789
-
-function trailsOf(steps) {
-  skipWaits()
-  const trails = new Trails({ has: (each) => each === ID, haveBegun: () => true })
-  trails.noteCall(ID, 'app1', 'requested')
-  for (const step of steps.split(' '))
-    if (step === 'pause') vi.advanceTimersByTime(500)
-    else if (step === 'answer') trails.noteCall(ID, 'app1', 'answered', '201')
-    else
-      trails
-        .tap('app1', step)
-        .trace({ kind: 'outputs' }, Buffer.from(`put ${ID}`))
-        .note('passed')
-  return trails
-}
-
-it.each([
-  ['db brokers answer', true],
-  ['brokers db answer', true],
-  ['db answer brokers', false],
-  ['db pause brokers answer', false],
-  ['db brokers db answer', false],
-  ['db db brokers answer', false],
-  ['brokers answer', false],
-  ['db answer', false],
-])('the steps "%s" show that the handler itself publishes the event: %s', (steps, isAtOnce) => {
-  expect(trailsOf(steps).isPublishedAtOnce(ID)).toBe(isAtOnce)
-})
-
-it.each([
-  ['db db answer pause brokers db', 3],
-  ['db db answer pause brokers', 2],
-  ['db db answer brokers', undefined],
-  ['db answer pause brokers', undefined],
-  ['db db answer', undefined],
-])('the steps "%s" show an outbox with this many requests: %s', (steps, requests) => {
-  expect(trailsOf(steps).outboxRequests([ID])).toBe(requests)
 })

@@ -25,6 +25,30 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
   })
 
   it.for([
+    ['marks-first-unseen', 'invalid'],
+    ['transaction-unseen', 'valid'],
+  ])(
+    'whose requests show no id is killed at each by its rank, and as %s is %s',
+    async ([style, verdict], { expect }) => {
+      const record = await tested(underApp, style, 'kill-before-output', { stallTime: '300ms' })
+      const points = record.app.steps[0].points.map(
+        ({ rank, outcome }) => `${rank.number}${rank.follows ? '+' : ''} ${outcome}`,
+      )
+      expect({ verdict: record.verdict, points }).toEqual({ verdict, points: ['1 reached', '2 reached', '2+ reached'] })
+    },
+  )
+
+  it('gets a warning if it handles stranded inputs only after its connections were cut', async ({ expect }) => {
+    const { verdict, warnings } = await tested(underApp, 'never-settles', 'refuse-outputs+kill-brokers')
+    expect({ verdict, warnings }).toEqual({
+      verdict: 'valid',
+      warnings: [
+        expect.stringMatching(/^The step refuse-outputs stranded work: .* \d+ inputs had their results only after/),
+      ],
+    })
+  })
+
+  it.for([
     ['gives-up', 'ignored-error'],
     ['requeues', 'rejects'],
   ])('that %s while its outputs keep failing has the mistake %s', async ([style, mistake], { expect }) => {

@@ -60,32 +60,53 @@ async function underCluster(style, steps) {
 
 describe.concurrent('a service that takes requests', { timeout: 300_000 }, () => {
   it.for([
-    ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers'],
+    ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers+slow-database+refuse-database'],
     ['slow-poller', 'kill-before-commit'],
     ['errors', 'kill-before-commit'],
   ])('is valid as %s under %s', async ([style, steps], { expect }) => {
     // On a busy machine, the toy's poller would never catch up with more requests.
-    const { verdict, reasons } = await tested(style, steps, { rate: 10 })
+    const { verdict, reasons, text } = await tested(style, steps, { rate: 10 })
     expect({ verdict, reasons }).toMatchObject({ verdict: 'valid' })
+    expect(text).toMatch(/did not try the order of results, .* repeated requests\./)
   })
 
   it.for([
     ['row-first', ['row-without-event'], 'dual-write', 'a row but no event'],
     ['event-first', ['event-without-row'], 'publishes-first', 'an event but no row'],
-    ['clears-early', ['lost-input', 'row-without-event'], 'clears-outbox-early', 'only after the broker has confirmed'],
+    ['clears-early', ['lost-input', 'row-without-event'], undefined, "in the service's outbox, if it has one"],
   ])('as %s has %j because of %s', async ([style, names, mistake, words], { expect }) => {
     const result = await tested(style, 'kill-before-output')
     expect(result).toMatchObject({ names, mistakes: [mistake], text: expect.stringContaining(words) })
     expect(result.text).toContain(
       'Every instance had restarted, later inputs had had their results, and nothing had moved for 2.0 s',
     )
+    expect(result.text).toContain('2s after a restart (to wait longer: --set quiet=10s)')
+    expect(result.text).not.toMatch(/[1-9]\d* lost|(was|were) lost/)
     expect(result.page).toContain('title="client to app')
   })
 
   it('loses inputs if it answers before its event is stored', async ({ expect }) => {
     const { names, mistakes, text } = await tested('answers-first', 'refuse-outputs', { results: undefined })
-    expect({ names, mistakes }).toEqual({ names: ['lost-input'], mistakes: ['early-answer'] })
+    expect({ names, mistakes }).toEqual({ names: ['lost-input'], mistakes: [undefined] })
     expect(text).not.toMatch(/acknowledge an input|consum/i)
+  })
+
+  it('skips an event that commits late, if its poller remembers the highest number', async ({ expect }) => {
+    const { verdict, app } = await tested('highest-id', 'slow-database', { rate: 10, stallTime: '1s' })
+    expect({ verdict, lost: app.steps[0].lost }).toMatchObject({
+      verdict: 'invalid',
+      lost: expect.arrayContaining([expect.any(Number)]),
+    })
+  })
+
+  it('is stuck if an error of the database ends its poller', async ({ expect }) => {
+    const { names } = await tested('dead-poller', 'refuse-database', { rate: 10, recoveryTime: '8s' })
+    expect(names).toContain('stuck-service')
+  })
+
+  it('skips such an event under cluster() too', async ({ expect }) => {
+    const { text } = await underCluster('highest-id', 'slow-database')
+    expect(text).toMatch(/acknowledged messages? of 'placed'/)
   })
 
   it('must have an event in each place of --to, or in none', async ({ expect }) => {

@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, it } from 'vitest'
 import { noteProgramSecrets } from '../../../harness/app/program-secrets.ts'
+import { readTemplate } from '../../../harness/app/template.ts'
 import { hideSecrets, noteSecrets } from '../../../harness/core/hide-secrets.ts'
-import { moveSecrets } from '../../../harness/core/secrets.ts'
+import { moveSecrets, restoreSecrets } from '../../../harness/core/secrets.ts'
 import { requireStorable } from '../../../harness/plugins/plan-file.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { identityOfRun } from '../../../harness/suite/cell-identity.ts'
@@ -59,4 +61,41 @@ it("hides the secrets of a service's files and variables, and refuses no plan be
     '{secret:DB_PASSWORD} tulip-7 {secret:API_TOKEN} {secret:MAIL_KEY}',
   )
   expect(() => requireStorable('login tulip-6')).not.toThrow()
+})
+
+it.each([
+  '---\nX-Api-Key: TULIP\n---\n{"id": {id}}',
+  '---\r\nx-auth-token: "TULIP"\r\n---\r\n{id}',
+  '---\nAuthorization: Token TULIP\n---\n{id}',
+  '---\nCookie: order={id}; session=TULIP\n---\n{id}',
+  '{"id": {id}, "card": {"password": "TULIP"}}',
+  '{\n  "id": {id},\n  "apiKey": "TULIP"\n}',
+  "curl -s -H 'X-Api-Key: TULIP' localhost/rows",
+  'curl --header "Cookie: a=b; session=TULIP" localhost/rows',
+  'curl -H X-Api-Key:TULIP localhost/rows',
+  "curl -b 'session=TULIP' localhost/rows",
+  'curl --cookie session=TULIP localhost/rows',
+  'curl -d "{\\"token\\": \\"TULIP\\"}" localhost/rows',
+])('stores %j without its secret, and can put it back', (template) => {
+  const environment = {}
+  const secret = `tulip-${randomUUID()}`
+  const text = template.replace('TULIP', secret)
+  const stored = moveSecrets(text, environment)
+  expect(stored).not.toContain(secret)
+  expect(restoreSecrets(stored, environment)).toBe(text)
+  expect(moveSecrets(stored, environment)).toBe(stored)
+})
+
+it.each([
+  '---\nkey: same\nIdempotency-Key: order-{id}\nX-Routing-Key: shop.orders\n---\n{"key": "c-17", "id": {id}}',
+  'curl -H "X-Api-Key: $API_KEY" -H "Accept: application/json" -b cookies.txt localhost/rows',
+])('leaves %j as it is', (text) => {
+  expect(moveSecrets(text, {})).toBe(text)
+})
+
+it('hides the secrets of a file of --message in the logs', () => {
+  const file = join(temporaryFolder(), 'order.txt')
+  writeFileSync(file, '---\nX-Api-Key: tulip-10\n---\n{"id": {id}}')
+  readTemplate(file)
+  expect(hideSecrets('got tulip-10')).toBe('got {secret:X_Api_Key}')
 })

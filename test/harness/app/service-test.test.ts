@@ -316,6 +316,16 @@ it('tries the first and the last three of many points, and says which it left ou
   app.instances.pop()
 })
 
+it('does not reach the kills at points if a database is busy, and none of its requests can be held', async () => {
+  skipWaits()
+  const { app, signal } = fed()
+  app.count = () => 1
+  app.trails.requestsTo.set('db:5432', 100)
+  const steps = new StepRunner(app, { holdMs: 0 }, {}, async () => ({}))
+  await steps.run(['kill-before-output'], { act: async () => true, nowNs: () => 0, over: signal })
+  expect(steps.doubts[0].sentence).toContain('could not tell which requests to db:5432 belong to an input')
+})
+
 it.each([
   ['all', ['cut-off', 'kill', 'disconnect', 'heal', 'heal']],
   ['leader', ['kill', 'heal']],

@@ -10,22 +10,31 @@ import { toyBroker, toyCluster, toyService } from './system.ts'
  * Starts a database that appends its rows to a file. A bare id is stored at once, and `put ID` at the next `commit`.
  * `has ID` asks for a row, and `mark ID` notes an id and says whether it was known. `queue ID` adds an id to the outbox at the next `commit`,
  * `list` shows the outbox, `sent ID` takes an id out of it, and `drop` empties the database.
+ * `log ID` gives an id the next number at once, and `unread` shows the committed ones above the number that `read N` has stored.
+ * An id that begins with # is in base 36, so that no relay can read it.
  */
 export async function toyDatabase(out) {
   const rows = join(out, 'rows')
   writeFileSync(rows, '')
   const marked = new Set()
   const outbox = new Set()
+  const log = []
+  const marks = [0]
   const server = createServer({ noDelay: true }, (socket) => {
-    const [pending, queued] = [[], []]
+    const [pending, queued, logged] = [[], [], []]
     const verbs = {
       put: (id) => pending.push(`${id}\n`) && 'ok',
       queue: (id) => queued.push(id) && 'ok',
       commit() {
         appendFileSync(rows, pending.splice(0).join(''))
         for (const id of queued.splice(0)) outbox.add(id)
+        for (const entry of logged.splice(0)) entry.isCommitted = true
         return 'ok'
       },
+      log: (id) => logged.push(log[log.push({ id }) - 1]) && 'ok',
+      unread: () =>
+        `ok ${log.flatMap(({ id, isCommitted }, i) => (isCommitted && i >= marks.at(-1) ? `${i + 1}:${id}` : []))}`,
+      read: (number) => String(marks.push(Number(number))),
       list: () => `ok ${[...outbox].join(' ')}`,
       sent: (id) => String(outbox.delete(id)),
       drop: () => outbox.clear() ?? writeFileSync(rows, '') ?? 'ok',
@@ -34,7 +43,8 @@ export async function toyDatabase(out) {
     }
     socket.on('error', () => {})
     socket.on('data', (line) => {
-      const [verb, id] = String(line).trim().split(' ')
+      const [verb, given] = String(line).trim().split(' ')
+      const id = given?.startsWith('#') ? String(Number.parseInt(given.slice(1), 36)) : given
       if (verb in verbs) socket.write(verbs[verb](id))
       else appendFile(rows, line, () => socket.end())
     })

@@ -40,6 +40,9 @@ const WITH_DATABASE = {
   'looks-up-first': async (id) => void ((await ask(`has ${id}`)) === 'yes' || store(id)),
   'commits-late': (id) => new Promise((done) => ask(`put ${id}`, 'commit', done)),
   'marks-first': async (id) => (await ask(`mark ${id}`)) === 'known' || store(id),
+  'marks-first-unseen': (id) => WITH_DATABASE['marks-first'](`#${Number(id).toString(36)}`),
+  'transaction-unseen': (id) => WITH_DATABASE.transaction(`#${Number(id).toString(36)}`),
+  'never-settles': (id) => store(id).catch(() => new Promise(() => {})),
   'gives-up': (id) => retried(() => store(id), 3),
   requeues: store,
 }

@@ -28,6 +28,7 @@ const HANDLERS = {
   'event-first': (id) => session(`put ${id}`, () => publish(id), 'commit'),
   'answers-first': (id) => session(`put ${id}`, 'commit', () => void publish(id)),
   'two-events': (id) => publish(id).then(() => publish(id, 'Q')),
+  'highest-id': (id) => session(`put ${id}`, `log #${id.toString(36)}`, 'commit'),
   'no-event': (id) => session(`put ${id}`, 'commit'),
 }
 const own = new Set()
@@ -49,7 +50,17 @@ async function poll() {
     }
 }
 
+/** Remembers the highest number that it has sent, and so skips an event that commits late. */
+async function pollByNumber() {
+  for (; ; await sleep(50))
+    for (const [, number, id] of (await session('unread')).matchAll(/(\d+):(\d+)/g))
+      await publish(id).then(() => session(`read ${number}`))
+}
+
 if (style === 'drops-tables') await session('drop')
+if (style === 'highest-id') pollByNumber()
+// The first error of the database ends the poller, and not the process.
+if (style === 'dead-poller') process.on('unhandledRejection', () => {})
 if (!(style in HANDLERS)) poll()
 createServer(async (request, response) => {
   const { id } = await json(request)

@@ -1,0 +1,66 @@
+/** Sends single inputs to the idle service, so that their requests can be counted and held although they show no id (ranks.ts). */
+import { sleep, until } from '../contracts/until.ts'
+import type { ServicePoint } from '../core/results/service.ts'
+import type { App } from './app.ts'
+import { pointsOf, rankedPoints } from './points.ts'
+import type { Rank } from './ranks.ts'
+
+const SAMPLES = 3
+/** Most pollers show themselves within this time. A slower one is not in every sample. */
+const BACKGROUND_MS = 1_100
+/** The requests of an input are over once none has come for `pauseMs`. */
+const BURST = { pauseMs: 300, mostMs: 5_000 }
+const IDLE_MS = 10_000
+const LOOK_AGAIN_MS = 20
+/** With fewer new requests than this for each input, they belong to batches or to a timer. */
+const EACH_INPUT = 0.9
+
+/** Returns the points that only their ranks can tell. It takes no time if the ids show all that an input does at each database. */
+export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
+  const points = pointsOf(app.trails, app.handled)
+  const isNamed = (place: string) => points.some((point) => point.place === place && point.request)
+  const hides = ([place, count]: readonly [string, number]) => !isNamed(place) || count >= EACH_INPUT * app.handled
+  const { ranks } = app.trails
+  if (app.feeds.length === 0 || !ranks.unnamed.entries().some(hides)) return []
+  return whileIdle(app, async () => {
+    ranks.watching = 'idle'
+    await sleep(BACKGROUND_MS, app.signal)
+    const samples: (readonly Rank[])[] = []
+    while (samples.length < SAMPLES && samples.at(-1)?.length !== 0) samples.push(await sendSingle(app, () => false))
+    return rankedPoints(samples)
+  })
+}
+
+/** Sends one input after the other until `isDone` holds. The usual inputs then flow again. */
+export function sendSingles(app: App, isDone: () => boolean): Promise<void> {
+  return whileIdle(app, async () => {
+    while (!isDone()) await sendSingle(app, isDone)
+  })
+}
+
+async function whileIdle<Result>(app: App, work: () => Promise<Result>): Promise<Result> {
+  for (const feed of app.feeds) feed.isResting = true
+  try {
+    await Promise.all(app.feeds.map((feed) => feed.awaitIdle(IDLE_MS)))
+    return await work()
+  } finally {
+    app.trails.ranks.watching = undefined
+    for (const feed of app.feeds) feed.isResting = false
+  }
+}
+
+async function sendSingle(app: App, isDone: () => boolean): Promise<readonly Rank[]> {
+  const requests: Rank[] = []
+  const wait = { everyMs: LOOK_AGAIN_MS, signal: app.signal }
+  app.trails.ranks.watching = requests
+  await app.feeds[0]?.sendOne()
+  // A service that collects a batch makes its first request only about when the result comes.
+  const firstMs = Math.min(IDLE_MS, BACKGROUND_MS + app.usualDelayMs)
+  await until({ ...wait, withinMs: firstMs }, () => requests.length > 0 || isDone())
+  const endMs = performance.now() + BURST.mostMs
+  for (let seen = 0; seen < requests.length && !isDone() && performance.now() < endMs; ) {
+    seen = requests.length
+    await until({ ...wait, withinMs: BURST.pauseMs }, () => requests.length > seen || isDone())
+  }
+  return requests
+}
