@@ -48,5 +48,5 @@ export function untriedRows({ app, verdict, scenario }: RunRecord): readonly Row
     "the loss of a database's answer",
     requestOf(scenario.from) === undefined ? 'an input that is sent twice' : 'repeated requests',
   ]
-  return [{ label: 'not checked', text: `Ordeal did not try ${listed(untried)}.` }]
+  return [{ label: 'not checked', text: `Ordeal tried none of these: ${listed(untried)}.` }]
 }

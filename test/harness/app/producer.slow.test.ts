@@ -67,7 +67,7 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     // On a busy machine, the toy's poller would never catch up with more requests.
     const { verdict, reasons, text } = await tested(style, steps, { rate: 10 })
     expect({ verdict, reasons }).toMatchObject({ verdict: 'valid' })
-    expect(text).toMatch(/did not try the order of results, .* repeated requests\./)
+    expect(text).toMatch(/tried none of these: the order of results, .* repeated requests\./)
   })
 
   it.for([
