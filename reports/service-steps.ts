@@ -70,6 +70,8 @@ const OF_PRODUCER = {
     'Every event must reach an outbox with its row, be sent again after a failure or a restart, and stay until the broker has confirmed it.',
 }
 
+const LATE_COMMITS =
+  'A poller must not read on from the highest number or time that it has seen, because a transaction with a lower one can commit later.'
 const NO_CAUSE = 'no known cause'
 
 const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: string] } = {
@@ -268,12 +270,17 @@ export function serviceCause(
     causesSentence(mistakes),
     step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
   ]
-  const where = `${totalsOf(record).mayBeLate ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
+  const where = `${record.app?.outboxWaitMs ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
-      : `Look for input ${step.lost[0]} in ${where}. ${takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX}`
+      : `Look for input ${step.lost[0]} in ${where}. ${ruleFor(step, record)}`
   return { why: why.filter(Boolean).join(' '), next: fixes.join(' ') || search }
+}
+
+function ruleFor({ name }: TriedStep, record: RunRecord): string {
+  if (name === 'slow-database') return LATE_COMMITS
+  return takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX
 }
 
 function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {

@@ -14,6 +14,8 @@ const TRICKLE = { leastMs: 500, mostMs: 10_000, shareOfWait: 0.2 }
 const BACKLOG_MAX = 100
 const ACCEPT_MS = 30_000
 const FRESH_READ_MS = 3_000
+/** A request that ordeal has slowed must still be acknowledged, or its event would not be owed. */
+export const SLOW_ANSWER_MS = 60_000
 /** A send that takes this long has waited for the brokers. */
 const HINDERED_SEND_MS = 3_000
 const LOOK_AGAIN_MS = 25
@@ -52,8 +54,8 @@ export class Feed {
   rate = 0
   /** While this is set, the feed sends only what `sendOne` asks for. */
   isResting = false
-  /** While this is set, the feed does not wait for the answer to one input before it sends the next. */
-  mayOverlap = false
+  /** While this is set, an answer may take SLOW_ANSWER_MS, and the feed does not wait for it before it sends the next input. */
+  hasSlowAnswers = false
   /** While this is set, one of several partitions gets no input. */
   keepsSpare = false
   /** The first input of the partition that was kept empty. */
@@ -122,7 +124,7 @@ export class Feed {
       if (!hasToSend()) continue
       const sending = this.send(this.take() as number)
       // The next send that is awaited fails for the same reason.
-      if (this.mayOverlap) sending.catch(() => {})
+      if (this.hasSlowAnswers) sending.catch(() => {})
       else await sending
     }
   }

@@ -123,7 +123,7 @@ async function slowDown(app: App, hit: readonly Instance[], onEnd: (end: () => v
   const slow = new SlowConnections(app, newInputsOf(app))
   const use = (connections: SlowConnections | undefined): void => {
     for (const { gate } of hit) gate.slow = connections
-    for (const feed of app.feeds) feed.mayOverlap = connections !== undefined
+    for (const feed of app.feeds) feed.hasSlowAnswers = connections !== undefined
   }
   use(slow)
   onEnd(() => {

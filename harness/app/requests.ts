@@ -10,6 +10,7 @@ import { LOOPBACK } from '../core/server-address.ts'
 import type { RequestLine } from '../core/service.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
 import type { App } from './app.ts'
+import { SLOW_ANSWER_MS } from './feed.ts'
 import type { Instance } from './instance.ts'
 
 const ANSWER_MS = 10_000
@@ -62,6 +63,7 @@ export class Requests {
     const { method, path } = this.#line
     const sent = method === 'GET' ? undefined : body
     const isJson = unlessThrown(() => JSON.parse(String(sent)) !== undefined, false)
+    const answerMs = this.#app.feeds.some(({ hasSlowAnswers }) => hasSlowAnswers) ? SLOW_ANSWER_MS : ANSWER_MS
     const call = request({
       host: LOOPBACK,
       port,
@@ -74,7 +76,7 @@ export class Requests {
       },
       // Each request has a new connection, since only its refusal proves that the service never saw the request.
       agent: false,
-      signal: AbortSignal.any([this.#app.signal, AbortSignal.timeout(ANSWER_MS)]),
+      signal: AbortSignal.any([this.#app.signal, AbortSignal.timeout(answerMs)]),
     })
     return new Promise((resolve, reject) => {
       call.on('error', reject).on('socket', (socket) => socket.once('connect', onConnect))

@@ -11,6 +11,7 @@ import { App } from './app.ts'
 import { runCalmPhase } from './calm-phase.ts'
 import { conclusionOf, type Tested } from './conclusion.ts'
 import { endService } from './ending.ts'
+import { SLOW_ANSWER_MS } from './feed.ts'
 import { type LastSteps, Load } from './load.ts'
 import { prepareTest, type ServiceTest } from './service-test.ts'
 import { type AwaitRecovery, StepRunner } from './steps.ts'
@@ -82,7 +83,8 @@ function runWith(run: BegunRun, tested: Tested): BegunRun {
   }
   const workload = { ...run.workload, generator: () => load.flow(), finalGenerator: () => load.final(lastSteps) }
   const observer: RunObserver = { finish: async () => ({ conclude: ({ history }) => conclusionOf(tested, history) }) }
-  const { plans, ...adapted } = { ...run, workload, observer, serviceSteps: steps }
+  const leastDeadlineMs = () => (service.feed.hasSlowAnswers ? SLOW_ANSWER_MS : 0)
+  const { plans, ...adapted } = { ...run, workload, observer, serviceSteps: steps, leastDeadlineMs }
   // Faults could prove nothing about a service whose results are missing without them.
   return works() ? { ...adapted, ...(plans && { plans }) } : { ...adapted, faultSchedule: [] }
 }

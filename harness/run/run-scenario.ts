@@ -122,7 +122,8 @@ type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts & OwnCheckers
 export type BegunRun = StepParts & {
   readonly faultSchedule: Schedule
   readonly beganNs: number
-  /** Only the test of a service has these two. */
+  /** Only the test of a service has these three. */
+  readonly leastDeadlineMs?: () => number
   readonly serviceSteps?: ServiceSteps
   readonly observer?: RunObserver
   /** Returns true once the checker that follows the run has seen a violation. */
@@ -348,7 +349,9 @@ export async function runOnServers(
       ...actors,
       cluster: driven,
       keepsClients: run.scenario.keepsClients,
-      deadlineMs: run.scenario.deadlineMs,
+      get deadlineMs() {
+        return Math.max(run.scenario.deadlineMs, run.leastDeadlineMs?.() ?? 0)
+      },
       nowNs: () => monotonicNs() - startNs,
       signal: AbortSignal.any([failing.signal, run.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })

@@ -3,6 +3,7 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { BROKERS, type InputEvent, type LossCause, type TriedServicePoint } from '../../harness/core/results/service.ts'
 import { requestOf } from '../../harness/core/service.ts'
 import { counted } from '../format.ts'
+import { ON_INSTANCE } from '../input-trail.ts'
 import { fixedSteps, isHalfDone, lossCauses, lossWord, pointName, pointOutcome, worstStep } from '../service-steps.ts'
 import { visibleLine } from '../visible.ts'
 import { tag } from './blocks.ts'
@@ -13,7 +14,6 @@ type StoryRow = { readonly from?: string; readonly to?: string; readonly label: 
 
 const SERVICE = 'service'
 const CLIENT = 'client'
-const ON_INSTANCE = { reset: 'connections reset', terminated: 'SIGTERM', killed: 'killed', exited: 'exited' }
 
 export function inputStories(record: RunRecord): Content {
   const step = worstStep(record, 'lost-input') ?? worstStep(record, record.app?.halves?.[0]?.name)

@@ -27,6 +27,7 @@ import { excusedRows } from '../exit-sentences.ts'
 import { faultRows } from '../fault-rows.ts'
 import { faultTotals, faultViews, whyNoFaults } from '../fault-view.ts'
 import { count, counted, seconds, wrapped } from '../format.ts'
+import { trailRows } from '../input-trail.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
@@ -103,6 +104,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const clients = clientRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const settings = safetyRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const ending = [
+    ...shortLines(trailRows(record, diagnosis?.lead.anomaly.name), 0, paint),
     ...serviceStepLines(record, diagnosis?.lead.anomaly.name, WIDTH - LABEL_WIDTH - 2).map((text, i) =>
       row(i === 0 ? 'steps' : '', text, paint),
     ),

@@ -91,12 +91,11 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     expect(text).not.toMatch(/acknowledge an input|consum/i)
   })
 
-  it('skips an event that commits late, if its poller remembers the highest number', async ({ expect }) => {
-    const { verdict, app } = await tested('highest-id', 'slow-database', { rate: 10, stallTime: '1s' })
-    expect({ verdict, lost: app.steps[0].lost }).toMatchObject({
-      verdict: 'invalid',
-      lost: expect.arrayContaining([expect.any(Number)]),
-    })
+  it('skips an event that commits late, although its slow request outlasts the deadline', async ({ expect }) => {
+    const options = { rate: 10, stallTime: '1s', deadline: '300ms', results: undefined }
+    const { names, text } = await tested('highest-id', 'slow-database', options)
+    expect(names).toEqual(['lost-input'])
+    expect(text).toMatch(/trail Input \d+: on app\d, requested; a request to .* was held; .*answered 201/)
   })
 
   it('is stuck if an error of the database ends its poller', async ({ expect }) => {
