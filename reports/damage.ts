@@ -28,12 +28,18 @@ export function otherDamageText(anomaly: Anomaly): string | undefined {
   return `${headlineOf(anomaly)}. ${replicas?.sentence ?? ''}`.trim()
 }
 
-/** `title` is a text such as '12 lost records'. */
-export type DamageLabel = { readonly kind: DamageKind; readonly title: string; readonly isAllowed: boolean }
+/** `title` is a text such as '12 lost records'. It has `word` in place of the kind, if that would claim too much. */
+export type DamageLabel = {
+  readonly kind: DamageKind
+  readonly title: string
+  readonly isAllowed: boolean
+  readonly word?: string
+}
 
 export function damageLabel(totals: Totals, kind: DamageKind, marked: number): DamageLabel {
-  const title = counted(marked, kind === 'stale' ? 'stale read' : `${kind} ${clipped(totals.noun, 30)}`)
-  return { kind, title, isAllowed: totals[kind]?.isAllowed === true }
+  const word = kind === 'lost' && totals.mayBeLate ? 'missing' : undefined
+  const title = counted(marked, kind === 'stale' ? 'stale read' : `${word ?? kind} ${clipped(totals.noun, 30)}`)
+  return { kind, title, isAllowed: totals[kind]?.isAllowed === true, ...(word && { word }) }
 }
 
 export type NamedDamage = DamageLabel & {
@@ -99,7 +105,7 @@ function countDuring(damage: NamedDamage, fault: FaultView): number {
 export function damageDuring(damages: readonly NamedDamage[], fault: FaultView): string {
   return damages
     .filter((damage) => countDuring(damage, fault) > 0)
-    .map((damage) => `${count(countDuring(damage, fault))} ${damage.kind}`)
+    .map((damage) => `${count(countDuring(damage, fault))} ${damage.word ?? damage.kind}`)
     .join(', ')
 }
 

@@ -12,8 +12,8 @@ export const ON_INSTANCE = {
   exited: 'exited',
 } as const
 
-export function trailRows(record: RunRecord, anomaly: string | undefined): readonly Row[] {
-  const step = anomaly === 'duplicate-effect' || anomaly === 'stuck-service' ? undefined : worstStep(record, anomaly)
+export function trailRows(record: RunRecord): readonly Row[] {
+  const step = worstStep(record, 'lost-input') ?? worstStep(record, record.app?.halves?.[0]?.name)
   const cause = step && lossCauses(step).find(({ mistake, trail }) => mistake === undefined && trail.length > 0)
   if (cause === undefined) return []
   return [{ label: 'trail', text: `Input ${cause.inputs[0]}: ${trailText(cause.trail)}.` }]

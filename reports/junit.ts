@@ -25,7 +25,7 @@ import { livenessRow } from './liveness-sentences.ts'
 import { hasFaults } from './plan-steps.ts'
 import { expectationText, unmetText } from './run-sentences.ts'
 import { LOG_LINES } from './server-log.ts'
-import { conditionRows } from './service-conditions.ts'
+import { serviceRemarks } from './service-conditions.ts'
 import { serviceCause } from './service-steps.ts'
 import { damagesOf, totalsText } from './total-sentences.ts'
 import { clipped, visible } from './visible.ts'
@@ -63,7 +63,7 @@ export function junitReport(record: RunRecord, planFile?: PlanFile): string {
   const values = { totals, ...record.versions, seed, replay: record.replay, ...(liveness && { liveness }) }
   const properties = Object.entries(values)
   const unchecked = (record.notChecked ?? []).map((text) => `Not checked: ${text}`)
-  const remarks = [...crashLines(record), ...unchecked, ...conditionRows(record).map(({ text }) => text)]
+  const remarks = [...crashLines(record), ...unchecked, ...serviceRemarks(record)]
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="ordeal" ${counts} ${time}>`,

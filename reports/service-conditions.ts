@@ -3,6 +3,7 @@ import { formatDurationMs } from '../harness/core/duration.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { requestOf } from '../harness/core/service.ts'
 import { count, counted, listed, seconds } from './format.ts'
+import { trailRows } from './input-trail.ts'
 import type { Row } from './labelled-rows.ts'
 
 export function conditionRows({ app, declared }: RunRecord): readonly Row[] {
@@ -49,4 +50,9 @@ export function untriedRows({ app, verdict, scenario }: RunRecord): readonly Row
     requestOf(scenario.from) === undefined ? 'an input that is sent twice' : 'repeated requests',
   ]
   return [{ label: 'not checked', text: `Ordeal tried none of these: ${listed(untried)}.` }]
+}
+
+/** Returns all that a result in plain text says about a service besides its verdict. */
+export function serviceRemarks(record: RunRecord): readonly string[] {
+  return [...trailRows(record), ...conditionRows(record), ...untriedRows(record)].map(({ text }) => text)
 }

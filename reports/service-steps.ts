@@ -67,6 +67,7 @@ const OF_PRODUCER = {
   stuck:
     'After a lost connection or a failed send, connect again or replace the producer, or exit so that the service is restarted.',
   usual:
+    'Without an outbox, a row and its event are a dual write. ' +
     'Every event must reach an outbox with its row, be sent again after a failure or a restart, and stay until the broker has confirmed it.',
 }
 
@@ -81,7 +82,7 @@ const OCCASIONS: { readonly [name in StepName]: readonly [did: string, held?: st
   shutdown: ['sent a backlog and stopped the service with SIGTERM'],
   'refuse-outputs': ["let the service's outputs fail for a while"],
   'kill-brokers': ['killed brokers and started them again'],
-  'slow-database': ['slowed one connection to the database, while later inputs went ahead'],
+  'slow-database': ['slowed one connection to the database'],
   'refuse-database': ["let the service's requests to its database fail for a while"],
 }
 
@@ -270,7 +271,7 @@ export function serviceCause(
     causesSentence(mistakes),
     step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
   ]
-  const where = `${record.app?.outboxWaitMs ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
+  const where = `${(record.app ?? record.appLosses)?.outboxWaitMs ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
@@ -280,7 +281,7 @@ export function serviceCause(
 
 function ruleFor({ name }: TriedStep, record: RunRecord): string {
   if (name === 'slow-database') return LATE_COMMITS
-  return takesRequests(record) ? OF_PRODUCER.usual : USUAL_FIX
+  return takesRequests(record) || record.appLosses?.outboxWaitMs ? OF_PRODUCER.usual : USUAL_FIX
 }
 
 function occasionOf({ name, outcome, lost, points = [] }: TriedStep): string {

@@ -81,12 +81,14 @@ export function totalsText(totals: Totals, possible: Damages = DAMAGES): string 
 
 /** Returns a headline such as '487 of 1 428 acknowledged records were lost', if the totals have several cases of this anomaly. */
 export function countingHeadline(
-  { noun, verb, acknowledged, lost, duplicated }: Totals,
+  { noun, verb, acknowledged, lost, duplicated, mayBeLate }: Totals,
   anomaly: Pick<Anomaly, 'name' | 'replicas'>,
 ): string | undefined {
   if (isNoLoss(anomaly)) return undefined
   if (anomaly.name === 'duplicate' && duplicated !== undefined && duplicated.count > 1)
     return capitalized(`${amountText(duplicated)} ${noun}s were stored more than once`)
   if (!acknowledged?.isExact || lost === undefined || lost.count < 2 || !namesLoss(anomaly.name, true)) return undefined
-  return capitalized(`${amountText(lost)} of ${count(acknowledged.count)} ${verb} ${noun}s were lost`)
+  return capitalized(
+    `${amountText(lost)} of ${count(acknowledged.count)} ${verb} ${noun}s were ${mayBeLate ? 'still missing' : 'lost'}`,
+  )
 }

@@ -68,6 +68,8 @@ export class App {
   points: readonly ServicePoint[] = []
   /** Those of the points whose requests show no id (single-inputs.ts). */
   rankedPoints: readonly ServicePoint[] = []
+  /** The quiet time after the last restart, if results were missing that an outbox could have had. */
+  outboxWaitMs: number | undefined
   /** The longest time from an input to its result without faults, or 0 if that is not known. */
   usualDelayMs = 0
   readonly #parts: AppParts

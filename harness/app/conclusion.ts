@@ -29,8 +29,8 @@ export type Tested = {
 
 export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
   const { service, calm, steps, load } = tested
-  const { broker, patienceMs, outboxWaitMs, feed } = service
-  const { instances, quietMs, scenario } = service.app
+  const { broker, patienceMs, feed } = service
+  const { instances, quietMs, outboxWaitMs, scenario } = service.app
   const halves = halvesOf(feed.ledger, load.afterId, load.leftovers, scenario.results !== undefined)
   const app: ServiceRecord = {
     calm: { inputs: calm.inputs, handled: calm.handled },

@@ -71,8 +71,8 @@ async function awaitOutbox(service: ServiceTest, afterId: number, isDone: () => 
   const outcome = await awaitNewResults(service, patienceMs).finally(() => feed.stop())
   if (outcome !== 'came') return { awaited, problem: 'new inputs had no results after the last restart' }
   const mayBePolled = app.scenario.settings['quiet'] === 'auto'
-  service.outboxWaitMs = Math.max(app.quietMs, mayBePolled ? POLLER_MS : 0)
-  const isIdle = await awaitQuiet(service, () => isDone() || inputs.printed.vanished > 0, service.outboxWaitMs)
+  app.outboxWaitMs = Math.max(app.quietMs, mayBePolled ? POLLER_MS : 0)
+  const isIdle = await awaitQuiet(service, () => isDone() || inputs.printed.vanished > 0, app.outboxWaitMs)
   return { awaited, ...(!isIdle && { problem: 'the service did not become idle after the last restart' }) }
 }
 

@@ -54,7 +54,7 @@ export class Gate {
   /** A request whose row cannot be stored causes no event, so a refusal must then spare the database. */
   refusesOnlyEvents = false
   /** While this is set, a request waits for it before anything else happens to it. */
-  slow: Pick<SlowConnections, 'delay'> | undefined
+  slow: Pick<SlowConnections, 'admit'> | undefined
   #committedMs: number | undefined
   /** The holds in force, by the numbers of their faults. */
   readonly #holds = new Map<number, Hold>()
@@ -102,7 +102,7 @@ export class Gate {
         if (!request.continues) this.#count(connection, request.kind)
         if (request.after !== undefined) await request.after
         const traced = tap?.trace(request, request.frame)
-        if (this.slow !== undefined && traced !== undefined) await this.slow.delay(stream, traced)
+        if (this.slow !== undefined && traced !== undefined) await this.slow.admit(stream, traced)
         this.#offer(connection, { ...request, traced })
       }
     }

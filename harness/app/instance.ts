@@ -6,6 +6,7 @@ import { sleep, until } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
 import { BROKERS } from '../core/results/service.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
+import { namesEngine, signalContainers } from '../runtime/docker/marked-containers.ts'
 import { Entrances } from '../runtime/entrances/entrances.ts'
 import type { UndoList } from '../runtime/host/cleanup.ts'
 import { sealLog } from '../runtime/host/log-secrets.ts'
@@ -15,7 +16,6 @@ import { reservePorts } from '../runtime/local/reserve-ports.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
-import { namesEngine, signalContainers } from './containers.ts'
 import { DatabaseReader } from './database.ts'
 import { Gate } from './gate.ts'
 import type { Trails } from './trails.ts'
@@ -221,9 +221,11 @@ export class Instance {
     await Promise.all([this.server.resume(), signalContainers(this.#own.folder, 'unpause')])
   }
 
-  disconnectDatabases(): void {
+  /** Resets its connections to databases, and returns their number. */
+  disconnectDatabases(): number {
     const [, toDatabases] = this.#own.entrances
-    if (toDatabases.reset() > 0) this.#note('reset')
+    if (toDatabases.connections > 0) this.#note('reset')
+    return toDatabases.reset()
   }
 
   /** Resets its connections, and returns their number. */

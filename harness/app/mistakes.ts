@@ -97,12 +97,16 @@ export function causeInProducer(trail: readonly InputEvent[], evidence: OfProduc
   return !isAccepted && stoppedHalfway(trail) ? 'dual-write' : undefined
 }
 
-/** True if one of the handler's own requests passed, and its last one did not. A poller's requests come after the answer, or from elsewhere. */
+/**
+ * True if the handler's last request went to a database, and was blocked, while an earlier one had passed. A blocked publish proves nothing,
+ * because an outbox may have that event too. A poller's requests come after the answer, or from elsewhere.
+ */
 function stoppedHalfway(trail: readonly InputEvent[]): boolean {
   const own = trail.filter(({ instance }) => instance === trail[0]?.instance)
   const end = indexIn(own, 'answered', 'killed', 'exited')
   const requests = own.slice(0, end < 0 ? undefined : end).filter((event) => isRequest(event) && !event.follows)
-  return requests.some(({ what }) => what === 'passed') && requests.at(-1)?.what !== 'passed'
+  const isBeforePublish = requests.every(({ place }) => place !== BROKERS)
+  return isBeforePublish && requests.some(({ what }) => what === 'passed') && requests.at(-1)?.what !== 'passed'
 }
 
 /** Every request of the input has passed the relay, so its result was lost behind it. */

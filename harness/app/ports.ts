@@ -93,14 +93,20 @@ async function actOnRequests(
         app.count('separateOutputs') === 0 && 'no connection carries only outputs',
       )
     case 'refuse-database':
-      if (app.count('toDatabases') === 0) return NO_DATABASE
-      for (const each of hit) each.disconnectDatabases()
-      return holdAt(app, step.fault, hit, 'no-database', false)
+      return refuseDatabases(app, step.fault, hit)
     case 'slow-connection':
       return slowDown(app, hit, (end) => slowed.set(step.fault, end))
     case 'hold-one':
       return holdPoint(app, step.fault, hit, step.point)
   }
+}
+
+/** An instance may exit when its connection is reset, and then sends no request that could be refused. */
+async function refuseDatabases(app: App, fault: number, hit: readonly Instance[]): Promise<Measurement> {
+  if (app.count('toDatabases') === 0) return NO_DATABASE
+  for (const { gate } of hit) gate.hold(fault, 'no-database')
+  const connections = hit.reduce((sum, each) => sum + each.disconnectDatabases(), 0)
+  return connections > 0 ? { holds: true, detail: { connections } } : holdAt(app, fault, hit, 'no-database', false)
 }
 
 function newInputsOf({ feeds }: App): (id: number) => boolean {

@@ -24,8 +24,6 @@ export type ServiceTest = {
   readonly ignoredSettings: readonly IgnoredSetting[]
   /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
   start: { readonly consumers: number; readonly timeMs: number }
-  /** The quiet time after the last restart, if results were missing that an outbox could have had. */
-  outboxWaitMs?: number
 }
 
 /** Connects to the brokers at these hosts, and gives the application its instances and its feed, which both wait for their start. */

@@ -58,9 +58,9 @@ async function sendSingle(app: App, isDone: () => boolean): Promise<readonly Ran
   const firstMs = Math.min(IDLE_MS, BACKGROUND_MS + app.usualDelayMs)
   await until({ ...wait, withinMs: firstMs }, () => requests.length > 0 || isDone())
   const endMs = performance.now() + BURST.mostMs
-  for (let seen = 0; seen < requests.length && !isDone() && performance.now() < endMs; ) {
+  for (let seen = 0; seen < requests.length && performance.now() < endMs; ) {
     seen = requests.length
-    await until({ ...wait, withinMs: BURST.pauseMs }, () => requests.length > seen || isDone())
+    await until({ ...wait, withinMs: BURST.pauseMs }, () => requests.length > seen)
   }
   return requests
 }

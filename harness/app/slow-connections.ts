@@ -15,10 +15,14 @@ export function slowDelayMs({ scenario, usualDelayMs }: App): number {
   return scenario.stallMs ?? Math.min(DELAY_MS.most, Math.max(DELAY_MS.least, usualDelayMs))
 }
 
+type Connection = { readonly destroyed: boolean }
+/** `input` is undefined if its requests show no id. */
+type Chosen = { readonly connection: Connection; readonly input: number | undefined }
+
 export class SlowConnections {
   /** The databases at which a connection has been chosen. */
   readonly places: Set<string> = new Set()
-  readonly #slow = new Map<string, { readonly destroyed: boolean }>()
+  readonly #slow = new Map<string, Chosen>()
   readonly #app: App
   readonly #isNew: (input: number) => boolean
   #hasEnded = false
@@ -29,15 +33,19 @@ export class SlowConnections {
   }
 
   /** Resolves when this request may pass. */
-  async delay(connection: { readonly destroyed: boolean }, request: TracedRequest): Promise<void> {
+  async admit(connection: Connection, request: TracedRequest): Promise<void> {
     const { place, positions, rank } = request
     if (place === BROKERS) return
     const slow = this.#slow.get(place)
-    if (slow === connection) return this.#awaitLaterResult(request)
-    const isFirst = rank?.number === 1 || positions.some(({ input, number }) => number === 1 && this.#isNew(input))
-    if (!isFirst || slow?.destroyed === false) return
-    this.#slow.set(place, connection)
-    this.places.add(place)
+    if (slow?.connection === connection) return this.#awaitLaterResult(request)
+    const first = positions.find(({ input, number }) => number === 1 && this.#isNew(input))
+    // A handler may look something up on one connection, and then begin its transaction on another.
+    const isOfChosen =
+      rank?.follows === false || positions.some(({ input, follows }) => input === slow?.input && !follows)
+    if (isOfChosen) this.#slow.set(place, { connection, input: slow?.input })
+    else if (first !== undefined && slow?.connection.destroyed !== false)
+      this.#slow.set(place, { connection, input: first.input })
+    if (this.#slow.has(place)) this.places.add(place)
   }
 
   end(): void {

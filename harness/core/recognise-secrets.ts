@@ -59,37 +59,44 @@ const PLAIN_WORD = /^[a-z]+$/
 /** A value that has one of ordeal's placeholders is either hidden already, or no constant. */
 const HAS_PLACEHOLDER = /\{[a-z-]+(:[^{}\s]*)?\}/
 
-/** Each of these matches the name of a field, what lies before its value, and the value. */
+/** Each of these matches what precedes the name of a field, the name, what lies before its value, and the value. */
 const FIELDS = [
   // A header on a line of its own, and one in curl's option.
-  /(?<=^[ \t]*)([\w-]+)([ \t]*:[ \t]*["']?)([^\s"'](?:[^\r\n]*[^\s"'])?)/gm,
-  /(?<=(?:-H|--header)[= ]*')([\w-]+)(: *)([^']+)/g,
-  /(?<=(?:-H|--header)[= ]*")([\w-]+)(: *)((?![^"]*[$`])[^"]+)/g,
-  /(?<=(?:-H|--header)[= ]*)([A-Za-z][\w-]*)(:)((?![$`])[^\s'";&|<>()]+)/g,
-  /(?<=\s(?=--cookie)--|\s-(?=b\s))(cookie|b)([= ]+['"]?)((?![^'"\s]*[$`])[\w-]+=[^'"\s;]+(?:; *[\w-]+=[^'"\s;]+)*)/g,
+  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40}["']?)([^\r\n"']{1,4096})/gm,
+  /((?:-H|--header)[= ]{0,9}['"])([\w-]+)(: {0,9})([^'"]{1,4096})/g,
+  /((?:-H|--header)[= ]{0,9})([A-Za-z][\w-]*)(:)([^\s'";&|<>()]{1,4096})/g,
+  /(\s--?)(cookie|b)([= ]{1,9}['"]?)([\w-]+=[^'"\s;]+(?:; ?[\w-]+=[^'"\s;]+){0,99})/g,
   // A field of JSON, also within the double quotes of a shell.
-  /(?<=")([\w.-]+)("\s*:\s*")((?:\\.|[^"\\])+)/g,
-  /(?<=\\")([\w.-]+)(\\"\s*:\s*\\")((?![$`])[^"\\]+)/g,
+  /(")([\w.-]+)("\s{0,40}:\s{0,40}")((?:\\.|[^"\\]){1,4096})/g,
+  /(")([\w.-]+)("\s{0,40}:\s{0,40})(\d{4,99})/g,
+  /(\\")([\w.-]+)(\\"\s{0,40}:\s{0,40}\\")([^"\\]{1,4096})/g,
 ]
 const COOKIES = /^(b|(set-)?cookie)$/i
+/** Matches a value that the shell will expand, or in which its quotes end. */
+const EXPANDED = /^'|^(\$[A-Za-z_({]|`)|^\$\w+$/
+/** Matches the credentials that follow a scheme such as Bearer, or stand alone. */
+const CREDENTIALS = /^(\w+ +|(?!\w+ ))(\S.*)/
 
 type Replace = (name: string, value: string) => string
 
 function replaceInFields(text: string, replace: Replace): string {
-  const hidden = (name: string, value: string): string => {
+  const hide = (name: string, value: string): string =>
+    value === '' || HAS_PLACEHOLDER.test(value) || EXPANDED.test(value) ? value : replace(name, value)
+  const replaceValue = (name: string, value: string): string => {
     if (COOKIES.test(name) && /^[\w-]+=/.test(value))
-      return value.replace(/(?<=(?:^|; *)[\w-]+=)[^;]+/g, (each) =>
-        HAS_PLACEHOLDER.test(each) ? each : replace('cookie', each),
+      return value.replace(
+        /((?:^|; ?)[\w-]+=)([^;]+)/g,
+        (_, start: string, rest: string) => start + hide('cookie', rest),
       )
+    if (/authorization$/i.test(name))
+      return value.replace(CREDENTIALS, (_, scheme: string, rest: string) => scheme + hide(name, rest))
+    const bare = value.trimEnd()
     // A message has a `key`, which is no secret.
-    const isSecret = /authorization$/i.test(name) || (!/^keys?$/i.test(name) && holdsSecret(name, value))
-    return isSecret && !HAS_PLACEHOLDER.test(value) ? replace(name, value) : value
+    return !/^keys?$/i.test(name) && holdsSecret(name, bare) ? hide(name, bare) + value.slice(bare.length) : value
   }
-  return FIELDS.reduce(
-    (rest, field) =>
-      rest.replace(field, (_, name: string, between: string, value: string) => name + between + hidden(name, value)),
-    text,
-  )
+  const replaceField = (_: string, start: string, name: string, between: string, value: string): string =>
+    start + name + between + replaceValue(name, value)
+  return FIELDS.reduce((rest, field) => rest.replace(field, replaceField), text)
 }
 
 /**

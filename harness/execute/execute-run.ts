@@ -1,4 +1,5 @@
 /** The one way to run a scenario. The command line, suites, vitest, bisect and `run()` all call `executeRun`. */
+
 import { rmSync } from 'node:fs'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { withService } from '../app/with-service.ts'
@@ -11,12 +12,12 @@ import { nodesWithClients } from '../core/roles.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
 import { makeRecord } from '../run/judge/judge.ts'
+import { portsNeeded } from '../run/ports-needed.ts'
 import {
   type BegunRun,
   beginRun,
   checkHistory,
   type DrivenRun,
-  portsNeeded,
   type RunParts,
   runOnServers,
   tearDown,

@@ -5,11 +5,9 @@
 
 import { knownSystem } from '../../systems/index.ts'
 import type { ServiceSteps } from '../conductor/plan/runner.ts'
-import { needsTrap } from '../conductor/plan/traps.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
-import type { Rehearsal } from '../contracts/rehearsal.ts'
 import { messageOf } from '../core/errors.ts'
 import { beforeClosing, beforeEpilogue, shownHistory } from '../core/history/before-closing.ts'
 import type { History } from '../core/history/history.ts'
@@ -39,6 +37,7 @@ import { drawnFaults } from './judge/missed-faults.ts'
 import { missedRate } from './judge/missed-rate.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { factsFor, judgeHistory, type SeenLive } from './judge-history.ts'
+import { portsNeeded } from './ports-needed.ts'
 import { type ScheduleParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
 import { seenByActors } from './seen-by-actors.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
@@ -241,19 +240,6 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
   return steps
 }
 
-/** A plan step that stops a server at a file operation needs the nodes' disks, and one that stops it at a log line the launcher. */
-export function portsNeeded({
-  families,
-  plans,
-  scenario,
-}: Pick<RunParts, 'families'> &
-  Partial<Pick<RunParts, 'scenario'>> & { readonly plans?: Pick<Rehearsal, 'triggers'> }): FaultFamily['needs'] {
-  const forTraps = plans?.triggers.filter(needsTrap).map(({ on }) => (on === 'file' ? 'disk' : 'lines')) ?? []
-  // A compose project offers only the ports that are asked for, and the epilogue cuts links to make each node lead.
-  const forTurns = scenario?.attached?.compose === undefined ? [] : (['links'] as const)
-  return [...new Set([...families.flatMap(({ needs }) => needs), ...forTraps, ...forTurns])]
-}
-
 export type DrivenRun = Actors & {
   readonly run: BegunRun
   /** The reading of the monotonic clock at time 0 of the history. It is absent in the simulator. */
@@ -356,12 +342,7 @@ export async function runOnServers(
       signal: AbortSignal.any([failing.signal, run.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })
     const limitsReached = cluster.limitsReached?.() ?? []
-    const observations: Observed[] = []
-    for (const observer of observers) {
-      const observation = await observer.finish({ hasCrashPoints: actors.plans?.search !== undefined })
-      if (observation !== undefined) observations.push(observation)
-    }
-    ending = { plans: actors.plans, observations, limitsReached }
+    ending = { plans: actors.plans, observations: await observationsOf(observers, actors), limitsReached }
   } catch (error) {
     ending = { plans: undefined, observations: [], lostDisk: [await lostDiskResult(cluster, error)] }
   } finally {
@@ -373,6 +354,15 @@ export async function runOnServers(
   const leftOut = await collectEvidence(cluster, store, run.machineNs(startNs))
   const { versions, isLeaderInferred, readBack } = cluster
   return { ...actors, ...ending, run, zeroNs: startNs, versions, isLeaderInferred, readBack, leftOut }
+}
+
+async function observationsOf(observers: readonly RunObserver[], { plans }: Actors): Promise<readonly Observed[]> {
+  const observations: Observed[] = []
+  for (const observer of observers) {
+    const observation = await observer.finish({ hasCrashPoints: plans?.search !== undefined })
+    if (observation !== undefined) observations.push(observation)
+  }
+  return observations
 }
 
 /**

@@ -16,7 +16,7 @@ import { firstGuess, type ReportedForm } from '../../reports/guarantee-cases.ts'
 import { attemptHeadline } from '../../reports/html/script/script-banner.ts'
 import { LONGEST_ROW, type Row } from '../../reports/labelled-rows.ts'
 import { quoteLines } from '../../reports/quote-sentences.ts'
-import { conditionRows } from '../../reports/service-conditions.ts'
+import { serviceRemarks } from '../../reports/service-conditions.ts'
 import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
@@ -242,7 +242,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   // The nodes' recorded events explain only the anomaly that the run's report describes, so give no cause for another one.
   const isExplained = record.inside === undefined || lead.anomaly === ofRun?.lead.anomaly
   const { why, ...unexplained } = diagnosis
-  const conditions = conditionRows(record).map(({ text }) => text)
+  const conditions = serviceRemarks(record)
   const logged = (record.quotes ?? []).filter(({ about }) => about === lead.anomaly.name).flatMap(quoteLines)
   const witness = [
     lead.anomaly.sentence,

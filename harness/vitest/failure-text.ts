@@ -9,7 +9,7 @@ import { capitalized } from '../../reports/format.ts'
 import type { Row } from '../../reports/labelled-rows.ts'
 import { againCommand, expectationText, foundInstead, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { LOG_LINES } from '../../reports/server-log.ts'
-import { conditionRows } from '../../reports/service-conditions.ts'
+import { serviceRemarks } from '../../reports/service-conditions.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { damagesOf, totalsText } from '../../reports/total-sentences.ts'
 import { visibleLine } from '../../reports/visible.ts'
@@ -85,7 +85,7 @@ function whatBroke(record: RunRecord, history: History, folder?: string): readon
   return [
     visibleLine(`Broken: ${checkers.join(' and ')}, by ${withArticle(anomaly.name)}`),
     ...diagnosisRows(diagnosis, folder).map(lineOf),
-    ...conditionRows(record).map(({ text }) => visibleLine(text)),
+    ...serviceRemarks(record).map((text) => visibleLine(text)),
     ...witnessLines(record, history, anomaly).map(visibleLine),
     ...findings,
   ]

@@ -6,7 +6,7 @@ import { finalReadOf } from '../../harness/core/final-read.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import type { ServiceMistake } from '../../harness/core/results/service.ts'
+import type { ServiceMistake, TriedStep } from '../../harness/core/results/service.ts'
 import { instancesOf } from '../../harness/core/service.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
@@ -35,8 +35,8 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
   const topic = topicsOf(history).find((each) => each.key === key)
   if (topic === undefined || (name !== 'lost-message' && name !== 'duplicate-message')) return CHECKS[name]
   const { appLosses } = record
-  const isExplained =
-    name === 'lost-message' && appLosses?.key === key && appLosses?.steps.some(({ mistake }) => mistake)
+  const tells = (step: TriedStep) => step.mistake !== undefined || (step.name !== 'faults' && step.lost.length > 0)
+  const isExplained = name === 'lost-message' && appLosses?.key === key && appLosses?.steps.some(tells)
   if (isExplained) return serviceCause(record, 'lost-input')
   const [why, ...mistakes] = name === 'lost-message' ? causeOfLoss(record, history, topic) : causeOfDuplicate(topic)
   return {

@@ -104,7 +104,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
   const clients = clientRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const settings = safetyRows(record).flatMap(({ label, text }) => rows(label, text, paint))
   const ending = [
-    ...shortLines(trailRows(record, diagnosis?.lead.anomaly.name), 0, paint),
+    ...shortLines(trailRows(record), 0, paint),
     ...serviceStepLines(record, diagnosis?.lead.anomaly.name, WIDTH - LABEL_WIDTH - 2).map((text, i) =>
       row(i === 0 ? 'steps' : '', text, paint),
     ),

@@ -36,7 +36,7 @@ export type ServiceMistake =
   | 'stuck'
   /** It writes a second result when an input comes again. This is a mistake only if duplicates are forbidden. */
   | 'not-idempotent'
-  /** One result was stored, although a later request of the same handler was blocked. */
+  /** The row was stored, although the handler's next request to the database was blocked. */
   | 'dual-write'
   /** It publishes an event before the row is committed. */
   | 'publishes-first'
@@ -131,7 +131,7 @@ export type TriedStep = Damage & {
 }
 
 /** In a test with `cluster()`, these are the losses of the recorder with this key. The step 'faults' has those that no other step caused. */
-export type AppLosses = { readonly key: string; readonly steps: readonly TriedStep[] }
+export type AppLosses = Pick<ServiceRecord, 'steps' | 'outboxWaitMs'> & { readonly key: string }
 
 /** These inputs have only some of their results. `of` counts all inputs that have any. */
 export type HalfDone = { readonly name: HalfName; readonly inputs: readonly number[]; readonly of: number }

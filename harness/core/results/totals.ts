@@ -42,7 +42,7 @@ const UNEXPLAINED = ['nonlinearizable', 'lost-update']
 
 const WRITES = { noun: 'write', verb: 'acknowledged' }
 
-type Judged = Pick<RunRecord, 'results' | 'verdict' | 'service' | 'conditions' | 'app'> & {
+type Judged = Pick<RunRecord, 'results' | 'verdict' | 'service' | 'conditions' | 'app' | 'appLosses'> & {
   readonly counts: Pick<RunRecord['counts'], 'byFunction'>
 }
 
@@ -83,7 +83,7 @@ export function totalsOf(record: Judged): Totals {
     acknowledged: acknowledged === undefined ? writesOf(record) : { count: acknowledged, isExact: true },
     lost: areAllLost ? { count: missing, isExact: true } : proved,
     unread: areAllLost ? 0 : Math.max(0, Math.min(unread, missing - (proved?.count ?? 0))),
-    ...(record.app?.outboxWaitMs !== undefined && proved?.count !== 0 && { mayBeLate: true }),
+    ...((record.app ?? record.appLosses)?.outboxWaitMs !== undefined && proved?.count !== 0 && { mayBeLate: true }),
     duplicated: countOf('duplicated'),
     // Reads have missed the lost writes too, but checkers count each write only once.
     stale: countOf('stale', !proved?.count),

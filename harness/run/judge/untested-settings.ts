@@ -1,6 +1,6 @@
 /** Some settings matter only if a node is away for long enough. The system says whether this run's faults were too short for them. */
 import type { ReadBack } from '../../core/configuration.ts'
-import { longestFaultMs } from '../../core/faults/longest-fault.ts'
+import { longestFaultMs } from '../../core/results/longest-fault.ts'
 import type { FaultSummary } from '../../core/results/record.ts'
 import type { Subject } from '../subject.ts'
 

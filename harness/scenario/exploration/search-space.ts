@@ -58,7 +58,8 @@ export async function loadSearchSpace({ powerLoss, upgradeTo, ...typed }: Scenar
     fixed,
     variations: hasFiles ? { ...declared, settings: {} } : declared,
     starts,
-    sizes: hasFiles || running !== undefined ? [] : (declared.nodes ?? (run.nodes === USUAL_SIZES[0] ? USUAL_SIZES : [])),
+    sizes:
+      hasFiles || running !== undefined ? [] : (declared.nodes ?? (run.nodes === USUAL_SIZES[0] ? USUAL_SIZES : [])),
     hasDiskFaults: powerLoss === true,
     keepsData: isLocal(system) || survivesRestart(system, run, running),
     hasFiles,

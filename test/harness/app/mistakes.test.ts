@@ -80,8 +80,10 @@ it('an input is overtaken only by a finished one that the same acknowledgement c
 
 it.each([
   ['requested passed:db held:db killed', 'dual-write'],
-  ['requested passed:db failed:brokers answered', 'dual-write'],
+  ['requested passed:db failed:db answered', 'dual-write'],
   // In the others, an outbox may still have the event.
+  ['requested passed:db held:brokers killed', undefined],
+  ['requested passed:db failed:brokers failed:db answered', undefined],
   ['requested passed:db answered held:brokers killed', undefined],
   ['requested passed:db killed app2/held:brokers', undefined],
   ['requested passed:db killed held:brokers killed', undefined],

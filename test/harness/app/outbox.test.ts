@@ -49,7 +49,7 @@ async function ended({ lateMs, quiet = 'auto', breaks = false, places = [], vani
   const leftovers = await endService(service, 0, true)
   const halves = halvesOf(feed.ledger, 0, leftovers, true).map(({ name }) => name)
   const doubts = halfDoubts(feed.ledger, 0, leftovers).map(({ sentence }) => sentence)
-  return { halves, doubts, waitMs: service.outboxWaitMs, unsettled: leftovers.unsettled }
+  return { halves, doubts, waitMs: app.outboxWaitMs, unsettled: leftovers.unsettled }
 }
 
 it.each([

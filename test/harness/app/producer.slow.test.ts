@@ -63,6 +63,7 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     ['outbox', 'disconnect+kill-before-output+shutdown+refuse-outputs+kill-brokers+slow-database+refuse-database'],
     ['slow-poller', 'kill-before-commit'],
     ['errors', 'kill-before-commit'],
+    ['crash-only', 'refuse-database'],
   ])('is valid as %s under %s', async ([style, steps], { expect }) => {
     // On a busy machine, the toy's poller would never catch up with more requests.
     const { verdict, reasons, text } = await tested(style, steps, { rate: 10 })
@@ -71,7 +72,8 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
   })
 
   it.for([
-    ['row-first', ['row-without-event'], 'dual-write', 'a row but no event'],
+    ['row-first', ['row-without-event'], undefined, 'a row and its event are a dual write'],
+    ['second-transaction', ['row-without-event'], 'dual-write', 'a row but no event'],
     ['event-first', ['event-without-row'], 'publishes-first', 'an event but no row'],
     ['clears-early', ['lost-input', 'row-without-event'], undefined, "in the service's outbox, if it has one"],
   ])('as %s has %j because of %s', async ([style, names, mistake, words], { expect }) => {
@@ -105,7 +107,7 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
 
   it('skips such an event under cluster() too', async ({ expect }) => {
     const { text } = await underCluster('highest-id', 'slow-database')
-    expect(text).toMatch(/acknowledged messages? of 'placed'/)
+    expect(text).toMatch(/[1-9]\d* missing.*slowed one connection.*must not read on from the highest number/i)
   })
 
   it('must have an event in each place of --to, or in none', async ({ expect }) => {
@@ -131,9 +133,9 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     )
   })
 
-  it('gets its cause under cluster(), where the test acknowledges each row', async ({ expect }) => {
+  it('gets its step and its trail under cluster(), where the test acknowledges each row', async ({ expect }) => {
     const { text } = await underCluster('row-first', 'kill-before-output')
-    expect(text).toMatch(/in separate steps/)
+    expect(text).toMatch(/Ordeal killed the service.*Input \d+: on app\d, a request to .* an output was held/)
     expect(text).toContain('restarted its instances, sent further messages, and waited up to 1s more')
   })
 

@@ -19,7 +19,8 @@ it.each([
 ])('the outcome of a request that ends in %s', async (_, answer, type) => {
   const server = createServer((_, response) => answer(response))
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  const app = { instances: [{ name: 'app1', port: server.address().port }], trails: { noteCall() {} }, signal }
+  const instances = [{ name: 'app1', port: server.address().port }]
+  const app = { instances, feeds: [], trails: { noteCall() {} }, signal }
   if (answer) onTestFinished(() => void server.close())
   else await once(server.close(), 'close')
   const requests = new Requests(app, { method: 'POST', path: '/orders' })

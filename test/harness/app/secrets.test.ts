@@ -89,8 +89,15 @@ it.each([
 it.each([
   '---\nkey: same\nIdempotency-Key: order-{id}\nX-Routing-Key: shop.orders\n---\n{"key": "c-17", "id": {id}}',
   'curl -H "X-Api-Key: $API_KEY" -H "Accept: application/json" -b cookies.txt localhost/rows',
+  `curl -H 'Authorization: Bearer '"$TOKEN" -d '{"token":"'"$TOKEN"'","password":"'$PW'"}' localhost/rows`,
+  'list-rows <<END\npassword: $DB_PASSWORD\nEND',
 ])('leaves %j as it is', (text) => {
   expect(moveSecrets(text, {})).toBe(text)
+})
+
+it('hides a number, and a token without its scheme', () => {
+  moveSecrets('---\nAuthorization: Token tulip-11\n---\n{"password": 9876543210, "id": {id}}', {})
+  expect(hideSecrets('Token tulip-11, 9876543210')).toBe('Token {secret:Authorization}, {secret:password}')
 })
 
 it('hides the secrets of a file of --message in the logs', () => {

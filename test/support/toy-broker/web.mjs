@@ -28,7 +28,9 @@ const HANDLERS = {
   'event-first': (id) => session(`put ${id}`, () => publish(id), 'commit'),
   'answers-first': (id) => session(`put ${id}`, 'commit', () => void publish(id)),
   'two-events': (id) => publish(id).then(() => publish(id, 'Q')),
-  'highest-id': (id) => session(`put ${id}`, `log #${id.toString(36)}`, 'commit'),
+  // It looks the id up on another connection than that of its transaction.
+  'highest-id': (id) => session(`has ${id}`).then(() => session(`put ${id}`, `log #${id.toString(36)}`, 'commit')),
+  'second-transaction': (id) => own.add(String(id)) && session(`put ${id}`, 'commit', `queue ${id}`, 'commit'),
   'no-event': (id) => session(`put ${id}`, 'commit'),
 }
 const own = new Set()
@@ -61,7 +63,11 @@ if (style === 'drops-tables') await session('drop')
 if (style === 'highest-id') pollByNumber()
 // The first error of the database ends the poller, and not the process.
 if (style === 'dead-poller') process.on('unhandledRejection', () => {})
-if (!(style in HANDLERS)) poll()
+if (style === 'crash-only')
+  open(databasePort)
+    .on('close', () => process.exit(1))
+    .resume()
+if (!(style in HANDLERS) || style === 'second-transaction') poll()
 createServer(async (request, response) => {
   const { id } = await json(request)
   if (request.url !== `/orders/${id}` || request.headers['x-shop'] !== 'toy')

@@ -6,7 +6,7 @@ import { phaseMarks, shownHistory } from '../../../../harness/core/history/befor
 import { run } from '../../../../harness/index.ts'
 import { addParts } from '../../../../harness/plugins/load-plugins.ts'
 import { Epilogue } from '../../../../harness/run/closing/epilogue.ts'
-import { portsNeeded } from '../../../../harness/run/run-scenario.ts'
+import { portsNeeded } from '../../../../harness/run/ports-needed.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../../nemesis/index.ts'

@@ -1,6 +1,6 @@
 /** The processes of a container belong to the engine. A user without root can neither see nor signal them, so ordeal asks the engine. */
 import type Docker from 'dockerode'
-import { markOf } from '../runtime/host/process-tree.ts'
+import { markOf } from '../host/process-tree.ts'
 
 export type ContainerSignal = 'kill' | 'pause' | 'unpause'
 
@@ -10,7 +10,7 @@ export function namesEngine(command: string): boolean {
 
 /** Signals the containers whose environment marks them as those of the instance in this folder. Without an engine, there are none. */
 export async function signalContainers(folder: string, signal: ContainerSignal): Promise<void> {
-  const { connectEngine } = await import('../runtime/docker/engine/engine.ts')
+  const { connectEngine } = await import('./engine/engine.ts')
   const { docker } = (await connectEngine().catch(() => undefined)) ?? {}
   if (docker === undefined) return
   const all = await docker.listContainers({ all: true }).catch(() => [])
