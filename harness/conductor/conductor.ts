@@ -15,7 +15,8 @@ import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import { FIRST_PROBE, isProbe } from '../core/probes.ts'
 import { shortList } from '../core/short-list.ts'
-import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
+import type { NemesisAction } from './nemesis-script.ts'
+import type { Command, ConductorEvent, Program, Reaction } from './protocol.ts'
 
 /** Only this many contract breaches are stored. Further ones are only counted. */
 const BREACHES_KEPT = 50

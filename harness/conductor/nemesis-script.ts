@@ -17,8 +17,19 @@ import {
   recordMeasured,
   recordOf,
 } from './fault-steps.ts'
-import type { NemesisAction } from './protocol.ts'
 import { type Recovered, recoverySteps } from './recovery-script.ts'
+
+/**
+ * An action of the nemesis. `recover` waits a limited time for the system to become available, and restarts stuck nodes
+ * (recovery-script.ts). `catch-up` waits for the replicas (catch-up.ts). `turn` is the next step towards another leader (leader-turns.ts).
+ */
+export type NemesisAction =
+  | { readonly do: 'apply'; readonly fault: number }
+  | { readonly do: 'heal'; readonly fault: number }
+  | { readonly do: 'heal-all' }
+  | { readonly do: 'recover' }
+  | { readonly do: 'catch-up' }
+  | { readonly do: 'turn' }
 
 /** Returns the nodes that the target of fault `id` refers to right now, or undefined if none of them may be hit. */
 export type ResolveTarget = (

@@ -8,6 +8,7 @@ import type { Generator } from '../contracts/generator.ts'
 import type { ClientOp, FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
+import type { NemesisAction } from './nemesis-script.ts'
 
 /** The phases of a run. A phase begins when the previous one has ended and every worker is free. */
 export type Program = {
@@ -86,18 +87,6 @@ export type Command =
   /** Asks for a tick at this time. A later `wake-at` replaces an earlier one. */
   | { readonly type: 'wake-at'; readonly timeNs: number }
   | { readonly type: 'finished' }
-
-/**
- * An action of the nemesis. `recover` waits a limited time for the system to become available, and restarts stuck nodes
- * (recovery-script.ts). `catch-up` waits for the replicas (catch-up.ts). `turn` is the next step towards another leader (leader-turns.ts).
- */
-export type NemesisAction =
-  | { readonly do: 'apply'; readonly fault: number }
-  | { readonly do: 'heal'; readonly fault: number }
-  | { readonly do: 'heal-all' }
-  | { readonly do: 'recover' }
-  | { readonly do: 'catch-up' }
-  | { readonly do: 'turn' }
 
 /** The driver must record the ops in this order before it executes any of the commands. */
 export type Reaction = { readonly ops: readonly Op[]; readonly commands: readonly Command[] }
