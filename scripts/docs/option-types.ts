@@ -9,11 +9,11 @@ import { VERDICTS } from '../../harness/core/option-values.ts'
 import { AIMED, AIMED_POWER } from '../../harness/core/plan/aimed.ts'
 import { LOG_POINTS, LOG_POINTS_POWER } from '../../harness/core/plan/log-points.ts'
 import { RISKS, SAFE_RISKS } from '../../harness/core/results/risks.ts'
-import { SCENARIOS } from '../../harness/directed/index.ts'
 import { shippedPlans } from '../../harness/scenario/shipped-plans.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
 import { SHIPPED_SYSTEMS } from '../../systems/index.ts'
+import { SCENARIOS } from '../../systems/scenarios.ts'
 
 const NOTE =
   '// Written by `npm run docs` from the registries and harness/core/options.ts; changes here are overwritten.'

@@ -19,7 +19,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/generator/': BASE,
   'harness/conductor/': BASE,
   'harness/workloads/': [...BASE, 'harness/generator/', 'valibot'],
-  'harness/directed/': [...BASE, 'harness/workloads/', 'checkers/raft/facts/', 'checkers/watch/'],
+  'nemesis/scenarios/': [...BASE, 'harness/workloads/', 'checkers/raft/facts/', 'checkers/watch/'],
   'harness/observers/': [...BASE, 'node:'],
   'harness/command-client/': [...BASE, 'harness/runtime/host/', 'node:'],
   'harness/client-check/': [...BASE, 'reports/text/', 'node:'],

@@ -15,7 +15,7 @@ import { withQuotes } from '../../reports/quote-logs.ts'
 import { guaranteesText } from '../../reports/text/guarantees.ts'
 import { textReport } from '../../reports/text/run.ts'
 import { writeReports } from '../../reports/write.ts'
-import { finished } from '../harness/directed/outside/attempts.ts'
+import { finished } from '../nemesis/scenarios/outside/attempts.ts'
 import { losingRun } from '../support/losing-run.ts'
 import { folderWithLogs, stamped, steadily, ZERO } from '../support/server-logs.ts'
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { cellRunner } from '../../harness/suite/cell-runner.ts'
 import { diagnosisOfForms } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { formOf } from '../../reports/form-attempts.ts'
-import { answering, attempt, ROLLED_BACK, SURVIVES } from '../harness/directed/outside/attempts.ts'
+import { answering, attempt, ROLLED_BACK, SURVIVES } from '../nemesis/scenarios/outside/attempts.ts'
 import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
 
 const FAILOVERS = [`${SURVIVES}:first-read`, `${SURVIVES}:holders-crash`]

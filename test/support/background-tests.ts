@@ -16,7 +16,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/cli/check-{excerpts,foreign-transactions,kafka,page,reads-once,stored-tests,transactions}',
   'harness/conductor/plan/*',
   'harness/contracts/plan',
-  'harness/directed/**/*',
+  'nemesis/scenarios/**/*',
   'harness/execute/{recheck,retry-missed,try-risks}',
   'harness/execute/directed/{run-forms,simulated-attempts}',
   'harness/generator/*',

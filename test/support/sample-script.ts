@@ -3,11 +3,11 @@ import { compose } from '../../checkers/compose.ts'
 import { concludeFacts } from '../../harness/core/fact.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptRecord } from '../../harness/core/results/script-record.ts'
-import { SCENARIOS } from '../../harness/directed/index.ts'
 import { logMoments } from '../../harness/run/directed/log-moments.ts'
 import { messageExcerpt } from '../../harness/run/directed/message-excerpt.ts'
 import { DIRECTED_SCHEMA } from '../../harness/workloads/directed.ts'
-import { LEADER_CRASH_FULL, OVERWRITTEN_8D } from '../harness/directed/forgeries.ts'
+import { SCENARIOS } from '../../systems/scenarios.ts'
+import { LEADER_CRASH_FULL, OVERWRITTEN_8D } from '../nemesis/scenarios/forgeries.ts'
 import { type Forgery, forged } from './raft-evidence.ts'
 
 export type SampleScript = { readonly record: ScriptRecord; readonly history: History }

@@ -5,10 +5,10 @@
 import { afterAll, expect, vi } from 'vitest'
 import { CHECKERS, OWN_MODELS } from '../../checkers/index.ts'
 import { ignoreSignals } from '../../harness/cli/terminal/interruptible.ts'
-import { SCENARIOS } from '../../harness/directed/index.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { SYSTEMS } from '../../systems/index.ts'
+import { SCENARIOS } from '../../systems/scenarios.ts'
 
 const ADVICE =
   'This file changes its process for good. Undo the change, or add the file to OWN_PROCESS in test/support/unit-projects.ts'

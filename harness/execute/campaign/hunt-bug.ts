@@ -4,6 +4,7 @@ import { FIRST_CLIENT_SEEDS, FIRST_FAILING_SEEDS } from '../../../systems/raft-k
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { NO_BUG } from '../../../systems/raft-kv/options.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
+import { SCENARIOS } from '../../../systems/scenarios.ts'
 import { txnKv } from '../../../systems/txn-kv/system.ts'
 import { drawCase } from '../../campaign/draw/draw-case.ts'
 import { BUG_SETTING, type DrawOptions } from '../../campaign/draw/draw-options.ts'
@@ -14,7 +15,6 @@ import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { anomaliesOf, type CaseResult, type FoundAnomaly } from '../../core/results/case-result.ts'
 import { isKill, type KillRow, type SeedKill } from '../../core/results/kill-table.ts'
-import { SCENARIOS } from '../../directed/index.ts'
 import type { Observer } from '../observer.ts'
 import {
   defaultsOf,

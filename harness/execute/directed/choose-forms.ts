@@ -1,11 +1,12 @@
 /** Chooses the forms (variants of directed scenarios) that `ordeal guarantees` runs on a system. */
+
+import { SCENARIOS } from '../../../systems/scenarios.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import type { TypedOptions } from '../../core/option-rows.ts'
 import { OPTIONS } from '../../core/options.ts'
-import { SCENARIOS } from '../../directed/index.ts'
 import { familiesOf } from '../../run/directed/attempt-on-runtime.ts'
 import { type Chosen, type FormSubject, type Misfit, misfitOf, whyNot } from './form-needs.ts'
 

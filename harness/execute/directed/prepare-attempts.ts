@@ -4,6 +4,7 @@
  */
 
 import type { LeftOutForm } from '../../../reports/guarantee-cases.ts'
+import { SCENARIOS } from '../../../systems/scenarios.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import type { DirectedScenario } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
@@ -16,7 +17,6 @@ import { USERS_CLUSTER } from '../../core/options.ts'
 import { flagsText, quoted, storedOptions } from '../../core/replay-command.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALLED } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
-import { SCENARIOS } from '../../directed/index.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
 import { systemAmong } from '../../plugins/plugins-of-options.ts'
 import { hasClosingReads } from '../../run/directed/attempt-clients.ts'

@@ -6,8 +6,8 @@ import {
   pollsMatchMarkers,
 } from '../../../checkers/raft/facts/transaction-facts.ts'
 import { summarizeLogs } from '../../../checkers/raft/summarize-logs.ts'
-import { writeAfterFailedSend } from '../../../harness/directed/kafka/failed-send.ts'
 import { historyFrom } from '../../../harness/vitest/given-ops.ts'
+import { writeAfterFailedSend } from '../../../systems/kafka/scenarios/failed-send.ts'
 
 const place = { file: 'a-0/0.log', offset: 0 }
 

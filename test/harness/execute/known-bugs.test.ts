@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { workloadFor } from '../../../harness/contracts/workload.ts'
-import { SCENARIOS } from '../../../harness/directed/index.ts'
 import { testedVersion, warnOfKnownBugs } from '../../../harness/execute/known-bugs.ts'
 import { circumstancesOf, judge } from '../../../harness/run/judge/judge.ts'
 import { run } from '../../../harness/run-from-code.ts'
@@ -9,6 +8,7 @@ import { workloadNamed } from '../../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { SHIPPED_SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { SCENARIOS } from '../../../systems/scenarios.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 function warningsOf(options, observer = {}) {

@@ -7,9 +7,9 @@ import { kindsOf } from '../../../harness/core/results/expectation.ts'
 import { checksOf } from '../../../harness/run/directed/attempt-clients.ts'
 import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
 import { cellRunner } from '../../../harness/suite/cell-runner.ts'
+import { answering, finished, SURVIVES } from '../../nemesis/scenarios/outside/attempts.ts'
 import { compareWithTruth } from '../../support/excused-runs.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
-import { answering, finished, SURVIVES } from '../directed/outside/attempts.ts'
 
 function suite(bug, known) {
   const out = temporaryFolder()

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseAttemptSpec } from '../../../../harness/core/results/attempt-schema.ts'
-import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import { prepareAgain, prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
+import { SCENARIOS } from '../../../../systems/scenarios.ts'
 
 const again = (spec) => prepareAgain(parseAttemptSpec(JSON.parse(JSON.stringify(spec)))).spec
 

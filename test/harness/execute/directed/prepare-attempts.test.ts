@@ -1,6 +1,5 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import {
   prepareAttempts,
   replayOf,
@@ -8,6 +7,7 @@ import {
   type ScriptOptions,
 } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { versions } from '../../../../systems/etcd/images.ts'
+import { SCENARIOS } from '../../../../systems/scenarios.ts'
 import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const shown = (names: readonly string[], options: ScriptOptions = {}) =>

@@ -3,7 +3,7 @@ import { expectableIn, kindsOf } from '../../../../harness/core/results/expectat
 import { CLOSING_READS } from '../../../../harness/core/results/script-record.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { answering, attempt, finished, refutedIn, SURVIVES } from '../../directed/outside/attempts.ts'
+import { answering, attempt, finished, refutedIn, SURVIVES } from '../../../nemesis/scenarios/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
 const LOCAL_READS = { set: ['reads=serializable'], seed: 2 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { logMoments } from '../../../../harness/run/directed/log-moments.ts'
+import { OVERWRITTEN_8D } from '../../../nemesis/scenarios/forgeries.ts'
 import { forged } from '../../../support/raft-evidence.ts'
-import { OVERWRITTEN_8D } from '../../directed/forgeries.ts'
 
 const moments = (logs: { readonly [node: string]: string }) => {
   const { story, evidence } = forged({ ...OVERWRITTEN_8D, logs })

@@ -1,11 +1,11 @@
 /** The forms from outside wait differently on real servers. The simulated store stands in for those here. */
 import { describe, expect, it } from 'vitest'
-import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
-import { OLD } from '../../../../harness/directed/outside/markers.ts'
-import { Store, write } from '../../../../harness/directed/outside/store.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { answering, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
+import { awaitMembers } from '../../../../nemesis/scenarios/outside/joined.ts'
+import { OLD } from '../../../../nemesis/scenarios/outside/markers.ts'
+import { Store, write } from '../../../../nemesis/scenarios/outside/store.ts'
+import { answering, finished, ROLLED_BACK, SURVIVES } from '../../../nemesis/scenarios/outside/attempts.ts'
 
 const FORM = `${SURVIVES}:holders-crash`
 const PAIR = ['n1', 'n3']

@@ -1,19 +1,19 @@
 import { hash } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
 import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
-import { awaitMembers } from '../../../../harness/directed/outside/joined.ts'
-import { OLD } from '../../../../harness/directed/outside/markers.ts'
-import { Store, write } from '../../../../harness/directed/outside/store.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/directed/run-forms.ts'
 import { simulateTry } from '../../../../harness/execute/directed/simulated-attempt.ts'
 import { steps } from '../../../../harness/index.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { StallWatch } from '../../../../harness/run/directed/stall-watch.ts'
+import { awaitMembers } from '../../../../nemesis/scenarios/outside/joined.ts'
+import { OLD } from '../../../../nemesis/scenarios/outside/markers.ts'
+import { Store, write } from '../../../../nemesis/scenarios/outside/store.ts'
 import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
 import { formOf } from '../../../../reports/form-attempts.ts'
 import { formsTable } from '../../../../reports/text/guarantees.ts'
-import { attempt, finished, ROLLED_BACK, SURVIVES } from '../../directed/outside/attempts.ts'
+import { attempt, finished, ROLLED_BACK, SURVIVES } from '../../../nemesis/scenarios/outside/attempts.ts'
 
 vi.mock('../../../../harness/execute/prepare-cluster.ts', () => ({ getImages: async () => {} }))
 

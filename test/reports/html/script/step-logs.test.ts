@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { writeScriptReports } from '../../../../reports/write.ts'
-import { finished } from '../../../harness/directed/outside/attempts.ts'
+import { finished } from '../../../nemesis/scenarios/outside/attempts.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const ZERO = '2026-01-01T00:00:00.000Z'
