@@ -1,8 +1,9 @@
 /** Lets the steps, which use promises, act through the interpreter of plans, so that their faults are confirmed and recorded like any others. */
-import type { Task } from '../conductor/ask.ts'
-import type { Stage } from '../conductor/plan/actions.ts'
-import type { Interpreter } from '../conductor/plan/interpreter.ts'
-import { Scope } from '../conductor/plan/scope.ts'
+
+import type { Stage } from '../../nemesis/interpreter/actions.ts'
+import type { Interpreter } from '../../nemesis/interpreter/interpreter.ts'
+import { Scope } from '../../nemesis/interpreter/scope.ts'
+import type { Task } from '../../nemesis/tasks/ask.ts'
 import type { Action, FaultPlan } from '../core/plan/step.ts'
 
 export type StepStage = {

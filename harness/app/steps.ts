@@ -1,6 +1,6 @@
 /** Carries out `--nemesis service-steps`. The service must work again after each step, so each loss has one step to blame. */
 
-import type { ServiceSteps } from '../conductor/plan/runner.ts'
+import type { ServiceSteps } from '../../nemesis/interpreter/runner.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'

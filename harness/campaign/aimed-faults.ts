@@ -1,7 +1,7 @@
 /** Runs the event-triggered (aimed) faults of a case as a plan. If an event never occurs, the rest of its chain of faults is skipped. */
 import { withCommonMoments } from '../../nemesis/aimed/common-moments.ts'
-import type { Host } from '../conductor/ask.ts'
-import { PlanRunner } from '../conductor/plan/runner.ts'
+import { PlanRunner } from '../../nemesis/interpreter/runner.ts'
+import type { Host } from '../../nemesis/tasks/ask.ts'
 import type { Case } from '../core/case.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'

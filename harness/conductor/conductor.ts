@@ -7,6 +7,7 @@
  * event, so the same code runs in real and in simulated time.
  */
 
+import type { NemesisAction } from '../../nemesis/tasks/nemesis-script.ts'
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, GeneratorStep, OpRequest, Worker } from '../contracts/generator.ts'
 import { HarnessError, invariant, PluginError } from '../core/errors.ts'
@@ -15,7 +16,6 @@ import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import { FIRST_PROBE, isProbe } from '../core/probes.ts'
 import { shortList } from '../core/short-list.ts'
-import type { NemesisAction } from './nemesis-script.ts'
 import type { Command, ConductorEvent, Program, Reaction } from './protocol.ts'
 
 /** Only this many contract breaches are stored. Further ones are only counted. */

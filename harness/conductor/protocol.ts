@@ -3,12 +3,12 @@
  * the simulator's driver both use only this protocol.
  */
 
+import type { NemesisAction } from '../../nemesis/tasks/nemesis-script.ts'
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import type { Generator } from '../contracts/generator.ts'
 import type { ClientOp, FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import type { NemesisAction } from './nemesis-script.ts'
 
 /** The phases of a run. A phase begins when the previous one has ended and every worker is free. */
 export type Program = {

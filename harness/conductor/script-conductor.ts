@@ -4,6 +4,8 @@
  * faults, and script-load.ts the workload. Each operation has its own Jepsen process, so none blocks the script.
  */
 
+import type { Host } from '../../nemesis/tasks/ask.ts'
+import type { Performed, RecordFault } from '../../nemesis/tasks/sim-host.ts'
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import { ANY_CLIENT, NotReached, type Script, type ScriptAnswer, type ScriptCommand } from '../contracts/script.ts'
 import { type Call, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
@@ -12,11 +14,9 @@ import type { ClientOp, FaultOp, Op, PhaseOp, RunPhase } from '../core/history/o
 import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import { withClocksAt } from '../core/plan/simulated-clocks.ts'
 import { failedAssertion, scenarioThrew } from '../core/plan/users-error.ts'
-import type { Host } from './ask.ts'
 import { waitFor } from './script-conditions.ts'
 import { type LoadProgram, ScriptLoad } from './script-load.ts'
 import { ScriptVerbs, StoppedByAssertion, type VerbSetting } from './script-verbs.ts'
-import type { Performed, RecordFault } from './sim-host.ts'
 
 /** The default probe: a node is ready when it answers this request. */
 const READY_REQUEST: ClientRequest = { f: 'read', key: 'ready', value: null }

@@ -4,17 +4,17 @@
  * replaces the previous one. Scripts and plans share one list of active faults, so that each can heal the other's.
  */
 
+import type { ActiveFault } from '../../nemesis/interpreter/faults.ts'
+import type { PlanRunner } from '../../nemesis/interpreter/runner.ts'
+import type { Origin } from '../../nemesis/interpreter/scope.ts'
+import type { Task } from '../../nemesis/tasks/ask.ts'
+import { type FaultLabel, performAll, recordOf } from '../../nemesis/tasks/fault-steps.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
 import type { ScriptAnswer, ScriptCommand } from '../contracts/script.ts'
 import { type Grudge, SCRIPT_TARGET } from '../core/faults/fault.ts'
 import { GOOD } from '../core/faults/link-quality.ts'
 import type { Json } from '../core/json.ts'
-import type { Task } from './ask.ts'
-import { type FaultLabel, performAll, recordOf } from './fault-steps.ts'
-import type { ActiveFault } from './plan/faults.ts'
-import type { PlanRunner } from './plan/runner.ts'
-import type { Origin } from './plan/scope.ts'
 
 export type FaultCommand = Extract<
   ScriptCommand,

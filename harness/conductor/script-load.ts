@@ -2,9 +2,10 @@
  * Runs a workload in the background of a scripted scenario. Operations are scheduled as in an ordinary run. The script
  * takes the place of the nemesis: it decides when the main phase ends, and when the final reads begin.
  */
+
+import type { Host, Task } from '../../nemesis/tasks/ask.ts'
 import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import { type ClientOp, isClientOp } from '../core/history/op.ts'
-import type { Host, Task } from './ask.ts'
 import { Conductor } from './conductor.ts'
 import type { Command, ConductorEvent, Program } from './protocol.ts'
 import { sleepUntil } from './script-verbs.ts'

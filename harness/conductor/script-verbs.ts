@@ -1,5 +1,10 @@
 /** Executes a scenario script's calls such as `t.kill(...)` as steps of one fault plan. A missed or late step throws NotReached. */
 
+import { Mistake } from '../../nemesis/interpreter/mistake.ts'
+import { PlanRunner } from '../../nemesis/interpreter/runner.ts'
+import { Scope } from '../../nemesis/interpreter/scope.ts'
+import { doubtText } from '../../nemesis/interpreter/step-log.ts'
+import type { Host, Task } from '../../nemesis/tasks/ask.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { NotReached } from '../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
@@ -8,11 +13,6 @@ import { SCRIPT_TARGET } from '../core/faults/fault.ts'
 import { abilityOf } from '../core/plain-words.ts'
 import type { PlanStep, StepOutcome } from '../core/plan/step.ts'
 import type { Roles } from '../core/roles.ts'
-import type { Host, Task } from './ask.ts'
-import { Mistake } from './plan/mistake.ts'
-import { PlanRunner } from './plan/runner.ts'
-import { Scope } from './plan/scope.ts'
-import { doubtText } from './plan/step-log.ts'
 import { ScriptFaults } from './script-faults.ts'
 
 export type VerbSetting = {

@@ -1,5 +1,5 @@
 /** A cluster is started with only those injection mechanisms (ports) that the run will use. */
-import { needsTrap } from '../conductor/plan/traps.ts'
+import { needsTrap } from '../../nemesis/interpreter/traps.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { Rehearsal } from '../contracts/rehearsal.ts'
 import type { ActorParts } from './drive/actors.ts'

@@ -3,8 +3,8 @@
  * harness/execute/execute-run.ts puts them in order for ordeal's own runs, and `runScenario` for a program's own parts.
  */
 
+import type { ServiceSteps } from '../../nemesis/interpreter/runner.ts'
 import { knownSystem } from '../../systems/index.ts'
-import type { ServiceSteps } from '../conductor/plan/runner.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'

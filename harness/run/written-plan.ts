@@ -1,7 +1,7 @@
 /** Writes the faults of a finished run as a plan, with their times and the nodes that they hit. */
 
 import { hold } from '../../nemesis/families/hold.ts'
-import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
+import { PLAN_TARGET } from '../../nemesis/interpreter/node-choice.ts'
 import { readAppliedDetail } from '../core/faults/applied-detail.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import type { HeldLine } from '../core/faults/held-lines.ts'

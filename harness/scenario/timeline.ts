@@ -1,4 +1,4 @@
-import { idlePlans, NO_FAULT_HINT } from '../conductor/plan/step-log.ts'
+import { idlePlans, NO_FAULT_HINT } from '../../nemesis/interpreter/step-log.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import { HarnessError } from '../core/errors.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'

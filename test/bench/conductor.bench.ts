@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { Conductor } from '../../harness/conductor/conductor.ts'
-import { Nemesis } from '../../harness/conductor/nemesis-script.ts'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Op } from '../../harness/core/history/op.ts'
 import { Random } from '../../harness/core/random.ts'
@@ -17,6 +16,7 @@ import { clients } from '../../harness/generator/route.ts'
 import { driveAsync } from '../../harness/run/drive/drive-async.ts'
 import { RunStore } from '../../harness/run/store/store.ts'
 import { register } from '../../harness/workloads/register.ts'
+import { Nemesis } from '../../nemesis/tasks/nemesis-script.ts'
 
 const OPERATIONS = 100_000
 const CONCURRENCY = 10

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { appliedDetail } from '../../harness/conductor/fault-steps.ts'
 import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
 import { judge } from '../../harness/run/judge/judge.ts'
+import { appliedDetail } from '../../nemesis/tasks/fault-steps.ts'
 import { faultRows } from '../../reports/fault-rows.ts'
 import { faultViews } from '../../reports/fault-view.ts'
 import { lanesOf } from '../../reports/html/browser/operations.ts'

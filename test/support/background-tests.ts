@@ -14,7 +14,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/cli/{nemesis-all,one-verdict,own-anomalies,plan-meaning,plan-tutorial,plugin-families}',
   'harness/cli/{same-verdict,search-limits,stored-kinds}',
   'harness/cli/check-{excerpts,foreign-transactions,kafka,page,reads-once,stored-tests,transactions}',
-  'harness/conductor/plan/*',
+  'nemesis/interpreter/*',
   'harness/contracts/plan',
   'nemesis/scenarios/**/*',
   'harness/execute/{recheck,retry-missed,try-risks}',

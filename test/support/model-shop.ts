@@ -1,7 +1,6 @@
 /** Runs `--nemesis crash-points` under fake timers on a model of a shop, and judges the history as a real run does. */
 import { vi } from 'vitest'
 import { compose } from '../../checkers/compose.ts'
-import { PlanRunner } from '../../harness/conductor/plan/runner.ts'
 import { crashPointsPlan } from '../../harness/core/crash-points.ts'
 import { servicesOf, withDamage } from '../../harness/core/results/crash-points.ts'
 import { linksOf } from '../../harness/core/traffic.ts'
@@ -13,6 +12,7 @@ import { historyFrom } from '../../harness/vitest/given-ops.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { cut } from '../../nemesis/families/cut.ts'
 import { kill } from '../../nemesis/families/kill.ts'
+import { PlanRunner } from '../../nemesis/interpreter/runner.ts'
 import { SCENARIO } from './simulate.ts'
 
 const NAMES = ['orders', 'billing', 'db', 'broker']

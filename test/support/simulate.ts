@@ -5,7 +5,6 @@
 
 import { compose } from '../../checkers/compose.ts'
 import { Conductor } from '../../harness/conductor/conductor.ts'
-import { Nemesis } from '../../harness/conductor/nemesis-script.ts'
 import type { Program } from '../../harness/conductor/protocol.ts'
 import type { SimCluster } from '../../harness/contracts/cluster.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
@@ -27,6 +26,7 @@ import { workloadNamed } from '../../harness/workloads/index.ts'
 import { faultFamily } from '../../nemesis/index.ts'
 import { planSchedule } from '../../nemesis/schedule/schedule.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'
+import { Nemesis } from '../../nemesis/tasks/nemesis-script.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 

@@ -1,6 +1,6 @@
 /**
  * The steps of a plan of faults, after they have been read and checked. A YAML file and the verbs of a TypeScript plan both
- * produce these, and one interpreter (harness/conductor/plan/) executes them. docs/reference/plans.md describes what users write.
+ * produce these, and one interpreter (nemesis/interpreter/) executes them. docs/reference/plans.md describes what users write.
  */
 
 import type { CallMoment, FileCall } from '../faults/disk-faults.ts'

@@ -2,7 +2,7 @@
  * The epilogue follows the final reads. Each node leads in turn, and then the old keys are written again. It is stored as an appendix, and
  * counts towards no outage or failover. This file decides which of the two steps a run gets.
  */
-import type { Task } from '../../conductor/ask.ts'
+import type { Task } from '../../../nemesis/tasks/ask.ts'
 import type { Generator } from '../../contracts/generator.ts'
 import type { WorkloadClosing } from '../../contracts/workload.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'

@@ -13,7 +13,7 @@
  * Where a controller chooses the leader, as in Kafka, cuts cannot do that. The workload then has a request that elects a node.
  */
 import { separate } from '../../../nemesis/families/grudge.ts'
-import type { Task } from '../../conductor/ask.ts'
+import type { Task } from '../../../nemesis/tasks/ask.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
 import type { Generator, OpRequest } from '../../contracts/generator.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'

@@ -10,7 +10,7 @@
 
 import { faultFamily, knownFamily, PLAN_FAMILIES } from '../../../nemesis/index.ts'
 import { withParametersChecked } from '../../../nemesis/own-parameters.ts'
-import type { Task } from '../../conductor/ask.ts'
+import type { Task } from '../../../nemesis/tasks/ask.ts'
 import { ScriptConductor, type ScriptSetting } from '../../conductor/script-conductor.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { verbsFor } from '../../contracts/plan.ts'

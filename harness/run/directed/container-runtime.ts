@@ -1,8 +1,8 @@
 /** Runs scripts on a cluster in containers, with promises and one monotonic clock. */
 
-import type { Host } from '../../conductor/ask.ts'
+import type { Host } from '../../../nemesis/tasks/ask.ts'
+import type { Performed, RecordFault } from '../../../nemesis/tasks/sim-host.ts'
 import { POLL_MS } from '../../conductor/script-conditions.ts'
-import type { Performed, RecordFault } from '../../conductor/sim-host.ts'
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { ANY_CLIENT } from '../../contracts/script.ts'

@@ -1,6 +1,6 @@
 /** After an attempt's script, the recovery phase heals all faults, and the final phase reads from every node. */
 
-import type { Task } from '../../conductor/ask.ts'
+import type { Task } from '../../../nemesis/tasks/ask.ts'
 import type { HostingRuntime, ScriptConductor } from '../../conductor/script-conductor.ts'
 import { StoppedByAssertion } from '../../conductor/script-verbs.ts'
 import { firstToServe } from '../../contracts/outside-steps.ts'

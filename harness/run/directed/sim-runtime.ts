@@ -3,7 +3,7 @@
  * condition holds. Throws InternalError SIM_STUCK if the simulation runs out of events.
  */
 
-import { type Performed, type RecordFault, SimHost } from '../../conductor/sim-host.ts'
+import { type Performed, type RecordFault, SimHost } from '../../../nemesis/tasks/sim-host.ts'
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'

@@ -1,12 +1,12 @@
 /** Creates the active parts of a run: the operation scheduler, the nemesis, the runner of fault plans, and the observers of ops. */
 
 import { familyOn } from '../../../nemesis/families/real-files.ts'
+import { PlanRunner, type ServiceSteps } from '../../../nemesis/interpreter/runner.ts'
+import { WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
 import { movesClocks } from '../../../nemesis/own-families.ts'
-import type { Host } from '../../conductor/ask.ts'
+import type { Host } from '../../../nemesis/tasks/ask.ts'
+import { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import { Conductor } from '../../conductor/conductor.ts'
-import { Nemesis } from '../../conductor/nemesis-script.ts'
-import { PlanRunner, type ServiceSteps } from '../../conductor/plan/runner.ts'
-import { WorkWatch } from '../../conductor/plan/work-watch.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'

@@ -1,7 +1,7 @@
 /** Executes the tasks of the nemesis and of plans on a real cluster, with promises and timers. */
 
-import type { Answer, Ask, Host, Task } from '../../conductor/ask.ts'
-import type { Performed, RecordFault } from '../../conductor/sim-host.ts'
+import type { Answer, Ask, Host, Task } from '../../../nemesis/tasks/ask.ts'
+import type { Performed, RecordFault } from '../../../nemesis/tasks/sim-host.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { messageOf } from '../../core/errors.ts'
 import { hideSecrets } from '../../core/hide-secrets.ts'

@@ -2,7 +2,7 @@
  * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
  * get longer, since a restart would only throw their work away. A server that has crashed ends the wait at once.
  */
-import type { Standing } from '../../conductor/ask.ts'
+import type { Standing } from '../../../nemesis/tasks/ask.ts'
 import type { AsyncCluster, RecoveryChecks } from '../../contracts/cluster.ts'
 import { until } from '../../contracts/until.ts'
 

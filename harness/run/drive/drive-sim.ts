@@ -4,8 +4,8 @@
  * caller can show progress and be interrupted.
  */
 
+import { SimHost } from '../../../nemesis/tasks/sim-host.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
-import { SimHost } from '../../conductor/sim-host.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
 import { isPhaseOp } from '../../core/history/op.ts'

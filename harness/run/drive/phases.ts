@@ -5,7 +5,7 @@
 
 import { adaptiveGenerator, ticks } from '../../../nemesis/schedule/adaptive-generator.ts'
 import { nemesisGenerator } from '../../../nemesis/schedule/nemesis-generator.ts'
-import type { Nemesis } from '../../conductor/nemesis-script.ts'
+import type { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import type { Program } from '../../conductor/protocol.ts'
 import { DONE, type Generator } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'

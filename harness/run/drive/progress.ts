@@ -1,6 +1,6 @@
 /** Tracks the status that the user sees during a run. It counts ops as they are recorded, in constant time per op. */
 
-import type { Nemesis } from '../../conductor/nemesis-script.ts'
+import type { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import type { Overtime } from './overtime.ts'

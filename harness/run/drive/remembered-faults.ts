@@ -5,8 +5,8 @@
  * schedule, that order depends on when the conductor set its timer. Only the same code can therefore repeat it.
  */
 
-import { faultOf, targetNamed } from '../../conductor/plan/fault-of-step.ts'
-import type { ClusterShape } from '../../conductor/plan/node-choice.ts'
+import { faultOf, targetNamed } from '../../../nemesis/interpreter/fault-of-step.ts'
+import type { ClusterShape } from '../../../nemesis/interpreter/node-choice.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
 import type { FaultPlan, PlanStep } from '../../core/plan/step.ts'

@@ -1,5 +1,5 @@
 /** After the last fault, this task waits until every replica has what the others had when the wait began. */
-import type { Answer, Task } from '../../conductor/ask.ts'
+import type { Answer, Task } from '../../../nemesis/tasks/ask.ts'
 import type { Replica } from '../../contracts/replica.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 

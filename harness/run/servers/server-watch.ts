@@ -3,7 +3,7 @@
  * explanation, waits for their replicas, and has their logs read for crashes. It sends no operation, so it changes no history.
  */
 import { knownFamily } from '../../../nemesis/index.ts'
-import type { Host, Task } from '../../conductor/ask.ts'
+import type { Host, Task } from '../../../nemesis/tasks/ask.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import type { WatchedEvent } from '../../contracts/watch.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'

@@ -3,11 +3,11 @@ import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
 import { runCase } from '../../../harness/campaign/run-case.ts'
 import { passes } from '../../../harness/campaign/shrink/passes.ts'
 import { shrinkCase } from '../../../harness/campaign/shrink/shrink-case.ts'
-import { StepLog } from '../../../harness/conductor/plan/step-log.ts'
 import { type Case, parseCase } from '../../../harness/core/case.ts'
 import { isFaultOp } from '../../../harness/core/history/op.ts'
 import type { Strike } from '../../../harness/core/plan/aimed.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
+import { StepLog } from '../../../nemesis/interpreter/step-log.ts'
 
 const S = 1e9
 const SUBJECT = subjectOf('raft-kv')

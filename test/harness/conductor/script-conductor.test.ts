@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { type HostingRuntime, ScriptConductor } from '../../../harness/conductor/script-conductor.ts'
-import { SimHost } from '../../../harness/conductor/sim-host.ts'
 import type { Completion } from '../../../harness/contracts/client.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../harness/contracts/ports.ts'
 import { NotReached, type Script } from '../../../harness/contracts/script.ts'
@@ -22,6 +21,7 @@ import {
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Op } from '../../../harness/core/history/op.ts'
 import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
+import { SimHost } from '../../../nemesis/tasks/sim-host.ts'
 
 const WRITE = { f: 'write', key: 'k', value: 2 }
 const OK: Completion = { type: 'ok', value: [3, 2] }

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { rehearse } from '../../../harness/conductor/plan/rehearse.ts'
 import { isPlan, plan, verbsFor } from '../../../harness/contracts/plan.ts'
 import { FAMILY_VERBS } from '../../../harness/core/faults/built-in.generated.ts'
 import { parsePlanText } from '../../../harness/plugins/plan-file.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { BUILT_IN_FAMILIES, knownFamily, MISHAPS } from '../../../nemesis/index.ts'
+import { rehearse } from '../../../nemesis/interpreter/rehearse.ts'
 
 const verbs = verbsFor([])
 

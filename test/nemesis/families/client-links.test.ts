@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { clientFaultOf } from '../../../harness/conductor/plan/client-side.ts'
 import { rehearsePlans } from '../../../harness/scenario/check-plans.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
+import { clientFaultOf } from '../../../nemesis/interpreter/client-side.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 async function rehearsed(nemesis, system = 'etcd') {

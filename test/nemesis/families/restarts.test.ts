@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { Answer, Ask } from '../../../harness/conductor/ask.ts'
-import { Nemesis } from '../../../harness/conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../../harness/contracts/nemesis.ts'
 import type { Measurement } from '../../../harness/contracts/ports.ts'
 import type { Fault } from '../../../harness/core/faults/fault.ts'
 import { restartStorm, rollingRestart } from '../../../nemesis/families/restarts.ts'
+import type { Answer, Ask } from '../../../nemesis/tasks/ask.ts'
+import { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import { play } from '../../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']

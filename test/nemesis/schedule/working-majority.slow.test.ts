@@ -4,7 +4,6 @@
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { InForce } from '../../../harness/conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../../harness/contracts/nemesis.ts'
 import { takesOut } from '../../../harness/contracts/takes-out.ts'
 import { type Fault, type Grudge, isRole } from '../../../harness/core/faults/fault.ts'
@@ -13,6 +12,7 @@ import { resolveTargets } from '../../../harness/run/drive/resolve-targets.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { planRotation } from '../../../nemesis/schedule/rotation.ts'
+import type { InForce } from '../../../nemesis/tasks/nemesis-script.ts'
 
 const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`)
 const OUT = FAULT_FAMILIES.filter((family) => takesOut(family) && family.beyondPromises !== true)

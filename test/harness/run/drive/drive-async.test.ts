@@ -1,7 +1,6 @@
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { Conductor } from '../../../../harness/conductor/conductor.ts'
-import { Nemesis } from '../../../../harness/conductor/nemesis-script.ts'
 import type { AsyncClient, Completion } from '../../../../harness/contracts/client.ts'
 import type { Context, Generator, GeneratorStep } from '../../../../harness/contracts/generator.ts'
 import type { Op } from '../../../../harness/core/history/op.ts'
@@ -9,6 +8,7 @@ import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { type AsyncDrive, driveAsync } from '../../../../harness/run/drive/drive-async.ts'
 import { rollingRestart } from '../../../../nemesis/families/restarts.ts'
 import { nemesisGenerator } from '../../../../nemesis/schedule/nemesis-generator.ts'
+import { Nemesis } from '../../../../nemesis/tasks/nemesis-script.ts'
 
 const SCHEMA = { put: { invoke: v.number(), ok: v.number(), keyed: false } }
 

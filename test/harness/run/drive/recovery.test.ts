@@ -4,7 +4,6 @@
  */
 import { describe, expect, it } from 'vitest'
 import { Conductor } from '../../../../harness/conductor/conductor.ts'
-import { Nemesis } from '../../../../harness/conductor/nemesis-script.ts'
 import { DONE, type Generator } from '../../../../harness/contracts/generator.ts'
 import type { PortStep } from '../../../../harness/contracts/ports.ts'
 import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
@@ -14,6 +13,7 @@ import { driveAsync } from '../../../../harness/run/drive/drive-async.ts'
 import { runProgram } from '../../../../harness/run/drive/phases.ts'
 import { circumstancesOf, judge, seenByTheRun } from '../../../../harness/run/judge/judge.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
+import { Nemesis } from '../../../../nemesis/tasks/nemesis-script.ts'
 import { SCENARIO } from '../../../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']

@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import type { InForce } from '../../../../harness/conductor/nemesis-script.ts'
-import { chooseNodes } from '../../../../harness/conductor/plan/node-choice.ts'
 import type { Target } from '../../../../harness/core/faults/fault.ts'
 import { Random } from '../../../../harness/core/random.ts'
 import type { Scenario } from '../../../../harness/core/scenario.ts'
@@ -10,7 +8,9 @@ import { clientCut } from '../../../../nemesis/families/client-links.ts'
 import { clock } from '../../../../nemesis/families/clock.ts'
 import { kill } from '../../../../nemesis/families/kill.ts'
 import { partition } from '../../../../nemesis/families/partition.ts'
+import { chooseNodes } from '../../../../nemesis/interpreter/node-choice.ts'
 import { resolveTarget } from '../../../../nemesis/targets.ts'
+import type { InForce } from '../../../../nemesis/tasks/nemesis-script.ts'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const FAMILIES = [kill, partition, clock, clientCut]

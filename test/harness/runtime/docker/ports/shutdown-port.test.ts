@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { appliedDetail } from '../../../../../harness/conductor/fault-steps.ts'
 import { ShutdownPort } from '../../../../../harness/runtime/docker/ports/shutdown-port.ts'
 import { gracefulStop } from '../../../../../nemesis/families/graceful-stop.ts'
+import { appliedDetail } from '../../../../../nemesis/tasks/fault-steps.ts'
 
 /** Asks a server in this state twice to shut down. It ends with `exitCode` if it gets the request. */
 async function stopped(state, exitCode, afterwards = {}, Config = { StopTimeout: 0 }) {

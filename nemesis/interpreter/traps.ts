@@ -1,0 +1,130 @@
+/**
+ * Stops a server's thread at a file operation or a log line, so that a plan step can inject a fault at exactly that point. Other
+ * events are watched for the whole run, but a trap stalls the server, so it is set only while a step waits for its event.
+ */
+import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
+import type { Fault } from '../../harness/core/faults/fault.ts'
+import type { HeldLine } from '../../harness/core/faults/held-lines.ts'
+import type { FaultAction, PlanStep, Trigger } from '../../harness/core/plan/step.ts'
+import { IT } from '../../harness/core/plan/step.ts'
+import { actionText } from '../../harness/core/plan/text.ts'
+import type { Host, Task } from '../tasks/ask.ts'
+import { Mistake } from './mistake.ts'
+import type { Fired } from './triggers.ts'
+
+type Trapped = Extract<Trigger, { readonly on: 'file' | 'log' }>
+
+const HOLD_EXAMPLE = 'Write `{ when: { log: election won }, hold: it, for: 4s }`.'
+
+export function needsTrap(trigger: Trigger): trigger is Trapped {
+  return trigger.on === 'file' || (trigger.on === 'log' && trigger.isExact === true)
+}
+
+export class Trap {
+  readonly number: number
+  /** The log line at which the trap keeps a thread now. */
+  held: HeldLine | undefined
+  readonly #trigger: Trapped
+  #nodes: readonly string[] = []
+  #sinceNs = 0
+  #injections = 0
+
+  constructor(number: number, trigger: Trapped) {
+    this.number = number
+    this.#trigger = trigger
+  }
+
+  *set(host: Host, nodes: readonly string[] = host.nodes): Task {
+    const trigger = this.#trigger
+    const stranger = nodes.find((node) => !host.nodes.includes(node))
+    if (trigger.on === 'log' && stranger !== undefined)
+      throw new Mistake(`${stranger} is a local process, and only a server in a container can be stopped at a log line`)
+    const common = { do: 'trap', trap: this.number, nodes } as const
+    this.#nodes = nodes
+    this.#sinceNs = host.nowNs()
+    if (trigger.on === 'log') yield { ask: 'perform', step: { port: 'lines', ...common, ...patternOf(trigger) } }
+    else {
+      const { glob: files, call, moment } = trigger
+      yield { ask: 'perform', step: { port: 'disk', ...common, files, call, moment } }
+    }
+  }
+
+  /** Notes the event with which the trap has caught a thread. The event of a dry run has no line and no thread. */
+  note({ node, line = '', thread = { id: 0, name: '' } }: Fired): void {
+    if (this.#trigger.on === 'log')
+      this.held = { node, line, thread, ...patternOf(this.#trigger), sinceNs: this.#sinceNs }
+  }
+
+  /** Runs an injection, and then releases the thread. At a log line, it also waits for the faults that are injected side by side. */
+  *releaseAfter<Result>(injection: Task<Result>): Task<Result> {
+    this.#injections += 1
+    const result = yield* injection
+    this.#injections -= 1
+    if (this.#injections === 0 || this.#trigger.on === 'file') yield* this.release()
+    return result
+  }
+
+  /** Removes the trap from all its nodes, and lets the thread go on unless a `hold` has taken it over. Releasing twice does nothing. */
+  *release(): Task {
+    const nodes = this.#nodes
+    const port = this.#trigger.on === 'file' ? 'disk' : 'lines'
+    this.#nodes = []
+    this.held = undefined
+    if (nodes.length > 0) yield { ask: 'perform', step: { port, do: 'release', trap: this.number, nodes } }
+  }
+}
+
+function patternOf({ pattern, flags }: Trigger & { readonly on: 'log' }): Pick<HeldLine, 'pattern' | 'flags'> {
+  return { pattern, ...(flags && { flags }) }
+}
+
+/** Returns the step's trigger, which a `hold` makes exact. Throws Mistake if the step would keep a thread waiting without a fault. */
+export function triggerOf(
+  { action, afterNs = 0 }: PlanStep,
+  when: Trigger,
+  familyOf: (type: string) => FaultFamily | undefined,
+): Trigger {
+  if (when.on !== 'log') return when
+  const isHold = action.do === 'fault' && familyOf(action.family)?.needs.includes('lines') === true
+  if (!isHold && when.isExact !== true) return when
+  if (afterNs > 0)
+    throw new Mistake(
+      `'after' cannot go with ${isHold ? "'hold'" : "'exact'"}, because the step acts at the line itself`,
+      'To keep the thread waiting, use `hold` with `for`.',
+    )
+  if (!['fault', 'cut', 'heal', 'steps'].includes(action.do))
+    throw new Mistake(
+      `'exact' needs a fault or a heal in the same step, but this one has '${actionText(action)}'`,
+      'Write `{ when: { log: election won }, exact: true, kill: it }`.',
+    )
+  if (isHold && action.nodes !== IT && JSON.stringify([action.nodes].flat()) !== JSON.stringify(when.nodes))
+    throw new Mistake(
+      "'hold' can hit only the node that writes the line",
+      'Write `hold: it`, and name the nodes in the trigger, as in `when: { log: election won, node: n1 }`.',
+    )
+  return { ...when, isExact: true }
+}
+
+/** Tells a `hold` which trap has its thread, and returns any other fault as it is. Throws Mistake if no thread of `hit` is waiting. */
+export function withTrap(
+  fault: Fault,
+  { needs }: FaultFamily,
+  { flapNs }: FaultAction,
+  hit: readonly string[],
+  trap: Trap | undefined,
+): Fault {
+  if (!needs.includes('lines')) return fault
+  if (trap?.held === undefined)
+    throw new Mistake(
+      `'${fault.type}' needs a thread that waits at a log line`,
+      `${HOLD_EXAMPLE} Among nested steps, it must be the first fault, and their trigger needs \`exact: true\`.`,
+    )
+  if (hit.join() !== trap.held.node)
+    throw new Mistake(`'${fault.type}' can hit only ${trap.held.node}, which writes the line`, HOLD_EXAMPLE)
+  if (flapNs !== undefined)
+    throw new Mistake(
+      `'${fault.type}' cannot flap, because a thread passes its line only once`,
+      'Repeat it with `times`.',
+    )
+  return { ...fault, parameters: { ...fault.parameters, trap: trap.number } }
+}
