@@ -1,11 +1,11 @@
 /** The entry point of a child process of `--jobs` (see jobs.ts). It removes its cluster and exits when its parent hangs up or dies. */
 import { flushCompileCache } from 'node:module'
 import { Worker } from 'node:worker_threads'
-import { dataOf } from '../campaign/pool-message.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
 import { adoptTrialResults, trialResults } from '../runtime/docker/engine-trial.ts'
 import { undoAll, undoOnSignals, unlessEnding } from '../runtime/host/cleanup.ts'
+import { dataOf } from '../simulator/campaign/pool-message.ts'
 import { type JobNews, type JobOrder, NOT_REMOVED } from './jobs.ts'
 import { endOnErrors, printNotRemoved } from './terminal/interruptible.ts'
 import { tolerateClosedOutput } from './terminal/output.ts'

@@ -4,8 +4,6 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
-import { nodeOptionsFor } from '../campaign/pool.ts'
-import { errorOf, type PoolAnswer } from '../campaign/pool-message.ts'
 import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -13,6 +11,8 @@ import { finalIfRecorded } from '../execute/recorded-before-error.ts'
 import { adoptTrialResults, type TrialResults, trialResults } from '../runtime/docker/engine-trial.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { removeDeadRuns } from '../runtime/start.ts'
+import { nodeOptionsFor } from '../simulator/campaign/pool.ts'
+import { errorOf, type PoolAnswer } from '../simulator/campaign/pool-message.ts'
 import { printMessage } from './terminal/output.ts'
 
 /** `module` exports the function `prepareJob`, which takes `args`, and resolves with the function that does a task. */

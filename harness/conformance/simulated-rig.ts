@@ -4,8 +4,8 @@
  */
 
 import type { SimEffect, SimSystem } from '../contracts/sim-system.ts'
-import { createSimPorts, type PortTargets, pictureOf, portTargets } from '../runtime/sim/ports.ts'
-import { World } from '../runtime/sim/world.ts'
+import { createSimPorts, type PortTargets, pictureOf, portTargets } from '../simulator/runtime/ports.ts'
+import { World } from '../simulator/runtime/world.ts'
 import type { FaultRig } from './fault-family-laws.ts'
 
 /**

@@ -2,14 +2,14 @@
 import type { RaftFinding } from '../../checkers/raft/monitor/monitor.ts'
 import { monitorOf } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
-import { BufferedObserver } from '../campaign/buffered-observer.ts'
-import { together } from '../campaign/observers.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { PortStep } from '../contracts/ports.ts'
 import type { MonitoredRaft } from '../contracts/sim-system.ts'
 import type { CheckResult } from '../core/verdict.ts'
-import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
-import type { SimObserver } from '../runtime/sim/observer.ts'
+import { BufferedObserver } from '../simulator/campaign/buffered-observer.ts'
+import { together } from '../simulator/campaign/observers.ts'
+import type { ObservableSimCluster } from '../simulator/runtime/cluster.ts'
+import type { SimObserver } from '../simulator/runtime/observer.ts'
 
 export type MonitoredCluster = {
   readonly cluster: ObservableSimCluster

@@ -5,7 +5,6 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
-import { focusFinding } from '../campaign/record-inside.ts'
 import type { Watch } from '../contracts/checker.ts'
 import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
 import type { History } from '../core/history/history.ts'
@@ -24,11 +23,12 @@ import {
   runInSimulator,
 } from '../run/run-scenario.ts'
 import { heapGuard, largerHeap } from '../runtime/host/heap.ts'
-import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
-import type { SimObserver } from '../runtime/sim/observer.ts'
-import { focusOfRecord } from '../trace/focus-of-record.ts'
-import { InsideRecorder } from '../trace/inside-recorder.ts'
-import { RoleRecorder } from '../trace/role-recorder.ts'
+import { focusFinding } from '../simulator/campaign/record-inside.ts'
+import { type ObservableSimCluster, tryToStart } from '../simulator/runtime/cluster.ts'
+import type { SimObserver } from '../simulator/runtime/observer.ts'
+import { focusOfRecord } from '../simulator/trace/focus-of-record.ts'
+import { InsideRecorder } from '../simulator/trace/inside-recorder.ts'
+import { RoleRecorder } from '../simulator/trace/role-recorder.ts'
 import { startMonitored } from './monitored-cluster.ts'
 
 /** A failed simulation is rerun to record node internals until this long after the violation, or longer while a write is undecided. */

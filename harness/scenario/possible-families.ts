@@ -20,7 +20,7 @@ import { type EngineRefusals, tryClocks, tryEngine, tryLauncher } from '../runti
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
 import { type LinkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
-import { simPortNames } from '../runtime/sim/ports.ts'
+import { simPortNames } from '../simulator/runtime/ports.ts'
 
 export type PossibleFamilies = { readonly families: readonly FaultFamily[]; readonly leftOut: readonly string[] }
 

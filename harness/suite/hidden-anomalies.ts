@@ -2,8 +2,6 @@
 import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
-import type { CaseParts } from '../campaign/case-parts.ts'
-import type { CaseRun } from '../campaign/run-case.ts'
 import type { Case } from '../core/case.ts'
 import type { PreparedAttempt } from '../execute/directed/prepare-attempts.ts'
 import { simulateTry } from '../execute/directed/simulated-attempt.ts'
@@ -14,6 +12,8 @@ import { factsOfRun } from '../run/judge/run-facts.ts'
 import { readHistoryFile } from '../run/store/reader.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
+import type { CaseParts } from '../simulator/campaign/case-parts.ts'
+import type { CaseRun } from '../simulator/campaign/run-case.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
   const facts = factsOfRun(

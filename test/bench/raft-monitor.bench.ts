@@ -10,7 +10,7 @@ import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { RaftView } from '../../harness/core/raft/view.ts'
-import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
+import { startSimCluster } from '../../harness/simulator/runtime/cluster.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 
 const WRITES = 2000

@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest'
 import type { SimEffect, SimEvent, SimSystem } from '../../harness/contracts/sim-system.ts'
-import { createSimCluster } from '../../harness/runtime/sim/cluster.ts'
-import { EventHeap } from '../../harness/runtime/sim/heap.ts'
-import { ECHO } from '../harness/runtime/sim/echo-system.ts'
+import { createSimCluster } from '../../harness/simulator/runtime/cluster.ts'
+import { EventHeap } from '../../harness/simulator/runtime/heap.ts'
+import { ECHO } from '../harness/simulator/runtime/echo-system.ts'
 
 const EVENTS = 40_000
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']

@@ -7,7 +7,7 @@ import type { SimCluster } from '../../harness/contracts/cluster.ts'
 import { resolveSettings, type Settings } from '../../harness/contracts/options.ts'
 import type { SimSystem } from '../../harness/contracts/sim-system.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
+import { startSimCluster } from '../../harness/simulator/runtime/cluster.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 import { asyncSimCluster } from '../support/async-sim-cluster.ts'
 

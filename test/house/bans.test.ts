@@ -123,7 +123,7 @@ const SIMULATED_SYSTEMS = sourceFiles(['systems'])
   .map(({ path }) => path.slice(0, -'system.ts'.length))
 
 const SIMULATED = [
-  'harness/runtime/sim/',
+  'harness/simulator/runtime/',
   ...SIMULATED_SYSTEMS,
   'harness/conductor/',
   'harness/generator/',

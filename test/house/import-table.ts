@@ -23,7 +23,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/observers/': [...BASE, 'node:'],
   'harness/command-client/': [...BASE, 'harness/runtime/host/', 'node:'],
   'harness/client-check/': [...BASE, 'reports/text/', 'node:'],
-  'harness/trace/': [...BASE, 'harness/runtime/sim/*'],
+  'harness/simulator/trace/': [...BASE, 'harness/simulator/runtime/*'],
 
   'nemesis/': [...BASE, 'node:util'],
 
@@ -56,7 +56,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
 
   'harness/runtime/': [...BASE, 'node:'],
   'harness/runtime/host/': [...BASE, 'execa', 'node:'],
-  'harness/runtime/sim/': BASE,
+  'harness/simulator/runtime/': BASE,
   'harness/runtime/docker/': [
     ...BASE,
     ...harness('runtime/*', 'runtime/entrances/', 'runtime/host/'),
@@ -95,7 +95,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'node:',
     ...harness('command-client/', 'directed/*', 'run/store/', 'runtime/*', 'workloads/*'),
   ],
-  'harness/campaign/': [
+  'harness/simulator/campaign/': [
     ...BASE,
     ...PARTS,
     'fast-check',

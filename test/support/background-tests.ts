@@ -9,7 +9,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'checkers/porcupine-ts/{battery,deciders,explain,planted,shipped,wing-gong-lowe}',
   'checkers/porcupine-ts/{formats,models,online}/*',
   'conformance/*',
-  'harness/campaign/*',
+  'harness/simulator/campaign/*',
   'harness/cli/{baseline,declared,elections,failovers,guarantees-errors,heavy-load,inside}',
   'harness/cli/{nemesis-all,one-verdict,own-anomalies,plan-meaning,plan-tutorial,plugin-families}',
   'harness/cli/{same-verdict,search-limits,stored-kinds}',

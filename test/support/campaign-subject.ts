@@ -1,7 +1,7 @@
 /**
  * A stand-in for raft-kv with only settings and guarantees, for tests that draw campaign cases without running them.
  */
-import type { CampaignSubject } from '../../harness/campaign/draw/draw-options.ts'
+import type { CampaignSubject } from '../../harness/simulator/campaign/draw/draw-options.ts'
 
 const HEALTHY = 'bug=none'
 const FAULTS = ['none', 'kill', 'partition']

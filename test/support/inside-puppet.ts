@@ -7,7 +7,7 @@
 import type { SimEvent, SimRaft } from '../../harness/contracts/sim-system.ts'
 import type { RaftMessage } from '../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../harness/core/raft/view.ts'
-import type { SimObserver } from '../../harness/runtime/sim/observer.ts'
+import type { SimObserver } from '../../harness/simulator/runtime/observer.ts'
 
 type Command = { readonly what: string }
 type Entry = { readonly term: number; readonly command: Command }

@@ -5,9 +5,9 @@
 
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { FaultSummary } from '../../harness/core/results/record.ts'
-import type { InsideFocus } from '../../harness/trace/focus.ts'
-import { focusOfRecord } from '../../harness/trace/focus-of-record.ts'
-import { InsideRecorder } from '../../harness/trace/inside-recorder.ts'
+import type { InsideFocus } from '../../harness/simulator/trace/focus.ts'
+import { focusOfRecord } from '../../harness/simulator/trace/focus-of-record.ts'
+import { InsideRecorder } from '../../harness/simulator/trace/inside-recorder.ts'
 import { PUPPET_RAFT, PuppetCluster } from './inside-puppet.ts'
 import { type Planted, SECOND, sampleHistory } from './sample-history.ts'
 import { recordOf, type SampleRun } from './sample-run.ts'

@@ -2,7 +2,7 @@
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { ProcessEnd } from '../../harness/core/process-end.ts'
-import type { Loss, SimObserver } from '../../harness/runtime/sim/observer.ts'
+import type { Loss, SimObserver } from '../../harness/simulator/runtime/observer.ts'
 
 type At = { readonly timeUs: number; readonly node: string }
 

@@ -5,7 +5,6 @@
 
 import { availableParallelism } from 'node:os'
 import { campaignText } from '../../../reports/text/campaign.ts'
-import { Tally } from '../../campaign/tally.ts'
 import { DEFAULTS } from '../../core/defaults.ts'
 import { UsageError } from '../../core/errors.ts'
 import { dashed } from '../../core/option-rows.ts'
@@ -22,6 +21,7 @@ import {
 } from '../../execute/campaign/campaign-parts.ts'
 import { type Campaign, runCampaign } from '../../execute/campaign/run-campaign.ts'
 import { loadNamed, systemAmong } from '../../plugins/plugins-of-options.ts'
+import { Tally } from '../../simulator/campaign/tally.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
 import { print } from '../terminal/output.ts'

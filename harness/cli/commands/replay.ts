@@ -1,6 +1,5 @@
 /** `ordeal replay` runs a stored case again, and reports whether the new run is identical to the stored one. */
 import { replayText } from '../../../reports/text/replay.ts'
-import { replayCase } from '../../campaign/replay-case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { partsOf } from '../../execute/campaign/campaign-parts.ts'
@@ -8,6 +7,7 @@ import { readCaseRun } from '../../execute/campaign/stored-case.ts'
 import { admit, openStored } from '../../execute/stored-folder.ts'
 import { CASE_FILE, type StoredKind, storedKind } from '../../run/store/store.ts'
 import { KIND_NAMES } from '../../scenario/other-folders.ts'
+import { replayCase } from '../../simulator/campaign/replay-case.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 

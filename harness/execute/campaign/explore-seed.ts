@@ -1,8 +1,8 @@
 /** Runs one seed of a campaign. The result depends only on the seed and the campaign's options. */
-import { drawCase } from '../../campaign/draw/draw-case.ts'
-import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
-import { runCase } from '../../campaign/run-case.ts'
-import type { Explored } from '../../campaign/tally.ts'
+import { drawCase } from '../../simulator/campaign/draw/draw-case.ts'
+import type { DrawOptions } from '../../simulator/campaign/draw/draw-options.ts'
+import { runCase } from '../../simulator/campaign/run-case.ts'
+import type { Explored } from '../../simulator/campaign/tally.ts'
 import { partsOf, subjectOf } from './campaign-parts.ts'
 
 /** A task is plain data, so that it can be sent to a worker thread. */

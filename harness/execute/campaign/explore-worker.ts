@@ -1,5 +1,5 @@
 /** This worker thread of a campaign receives seeds, and returns the result of each seed's case. */
-import { serveTasks } from '../../campaign/pool-worker.ts'
+import { serveTasks } from '../../simulator/campaign/pool-worker.ts'
 import { type ExploreTask, exploreSeed } from './explore-seed.ts'
 
 serveTasks(async (task: ExploreTask) => {

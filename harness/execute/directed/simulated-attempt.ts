@@ -25,8 +25,8 @@ import {
   storeAttempt,
 } from '../../run/directed/simulated-attempt.ts'
 import { RunStore } from '../../run/store/store.ts'
-import { startSimCluster, startWithLeader } from '../../runtime/sim/cluster.ts'
-import type { SimObserver } from '../../runtime/sim/observer.ts'
+import { startSimCluster, startWithLeader } from '../../simulator/runtime/cluster.ts'
+import type { SimObserver } from '../../simulator/runtime/observer.ts'
 import { displayPath } from '../display-path.ts'
 import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'

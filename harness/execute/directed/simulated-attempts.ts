@@ -12,8 +12,8 @@ import {
   gravityOf,
   type Tries,
 } from '../../../reports/form-attempts.ts'
-import { inOrder } from '../../campaign/pool.ts'
 import { entryPoint } from '../../core/entry-points.ts'
+import { inOrder } from '../../simulator/campaign/pool.ts'
 import type { Observer } from '../observer.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'

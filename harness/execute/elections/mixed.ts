@@ -2,9 +2,9 @@
 
 import { availableParallelism } from 'node:os'
 import type { Algorithm } from '../../../systems/elections/algorithm.ts'
-import { inOrder } from '../../campaign/pool.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import type { DefectRow, ElectionRow } from '../../core/results/election-table.ts'
+import { inOrder } from '../../simulator/campaign/pool.ts'
 import type { Observer } from '../observer.ts'
 import { sumOfRows } from './rows.ts'
 import { MIXED, type SeedsTask } from './seeds.ts'

@@ -1,5 +1,5 @@
 /** This worker thread runs simulated elections. */
-import { serveTasks } from '../../campaign/pool-worker.ts'
+import { serveTasks } from '../../simulator/campaign/pool-worker.ts'
 import { runSeeds } from './seeds.ts'
 
 serveTasks(runSeeds)

@@ -1,5 +1,5 @@
 /** The passes that shrink a fault schedule which reproduces a finding, in the order in which they are tried. */
-import { without } from '../../campaign/shrink/edits.ts'
+import { without } from '../../simulator/campaign/shrink/edits.ts'
 import { CALM_NS, GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
 import { mostSuspectFirst } from './suspects.ts'
 import { inOrder, type TimedFault, type Timeline } from './timeline.ts'

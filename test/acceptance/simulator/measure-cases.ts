@@ -6,7 +6,9 @@ import { join } from 'node:path'
 
 const [root, parts] = process.argv.slice(2)
 const modules = Promise.all(
-  [parts, 'harness/campaign/run-case.ts', 'harness/campaign/draw/draw-case.ts'].map((path) => import(join(root, path))),
+  [parts, 'harness/simulator/campaign/run-case.ts', 'harness/simulator/campaign/draw/draw-case.ts'].map(
+    (path) => import(join(root, path)),
+  ),
 )
 
 process.on('message', async ({ draw, run }) => {

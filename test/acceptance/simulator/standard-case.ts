@@ -1,9 +1,10 @@
 /** Draws the standard case for speed: 5 nodes, 60 simulated seconds and 2 000 operations, with faults. */
-import { drawFaults } from '../../../harness/campaign/draw/draw-faults.ts'
-import { drawOperations } from '../../../harness/campaign/draw/draw-operations.ts'
+
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { CASE_FORMAT } from '../../../harness/core/case.ts'
 import { Random } from '../../../harness/core/random.ts'
+import { drawFaults } from '../../../harness/simulator/campaign/draw/draw-faults.ts'
+import { drawOperations } from '../../../harness/simulator/campaign/draw/draw-operations.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
 import { partsOf, subjectOf } from '../../../harness/execute/campaign/campaign-parts.ts'
 import { keepCase } from '../../../harness/execute/campaign/stored-case.ts'
+import { drawCase } from '../../../harness/simulator/campaign/draw/draw-case.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { argsOf, FAMILY, familiesOf, LIGHT, ran, withFiles } from '../../support/plan-runs.ts'
 

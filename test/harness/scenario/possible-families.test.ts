@@ -5,7 +5,7 @@ import { allFamilies } from '../../../harness/scenario/all-families.ts'
 import { possibleFamilies } from '../../../harness/scenario/possible-families.ts'
 import { BUILT_IN_FAMILIES, FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
-import { ECHO } from '../runtime/sim/echo-system.ts'
+import { ECHO } from '../simulator/runtime/echo-system.ts'
 
 const settings = resolveSettings(etcd.options, {})
 const asked = (...families: readonly string[]) => ({ settings, nemeses: families.map((family) => ({ family })) })

@@ -1,5 +1,5 @@
 /** Records every state of every simulated node and the traffic on every link. It shares no code with the recorder that reports use. */
-import type { SimObserver } from '../../../harness/runtime/sim/observer.ts'
+import type { SimObserver } from '../../../harness/simulator/runtime/observer.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 
 const KEPT = new Set([

@@ -1,6 +1,6 @@
 /** Connects Raft's invariant monitors to a simulated raft-kv cluster as an observer. */
 import type { RaftMonitor } from '../../../checkers/raft/monitor/monitor.ts'
-import type { SimObserver } from '../../../harness/runtime/sim/observer.ts'
+import type { SimObserver } from '../../../harness/simulator/runtime/observer.ts'
 import { RAFT_KV_INSIDE } from '../../../systems/raft-kv/inspect.ts'
 
 const IGNORED_TYPES = [

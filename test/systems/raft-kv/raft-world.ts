@@ -6,7 +6,7 @@
 import type { Completion } from '../../../harness/contracts/client.ts'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import { createSimCluster, type ObservableSimCluster } from '../../../harness/runtime/sim/cluster.ts'
+import { createSimCluster, type ObservableSimCluster } from '../../../harness/simulator/runtime/cluster.ts'
 import type { RaftState } from '../../../systems/raft-kv/raft/state.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { recorder, type TraceEvent } from '../../support/sim-recorder.ts'

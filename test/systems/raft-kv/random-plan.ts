@@ -7,7 +7,7 @@ import { resolveSettings, type Settings } from '../../../harness/contracts/optio
 import type { PortStep } from '../../../harness/contracts/ports.ts'
 import type { LinkQuality } from '../../../harness/core/faults/link-quality.ts'
 import { Random } from '../../../harness/core/random.ts'
-import type { SimOptions } from '../../../harness/runtime/sim/options.ts'
+import type { SimOptions } from '../../../harness/simulator/runtime/options.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 
 export const FAULTS_MS = 12_000

@@ -3,7 +3,7 @@ import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts
 import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { Random } from '../../../harness/core/random.ts'
-import type { ObservableSimCluster } from '../../../harness/runtime/sim/cluster.ts'
+import type { ObservableSimCluster } from '../../../harness/simulator/runtime/cluster.ts'
 
 const KEYS = 3
 const GAP_MS = 60

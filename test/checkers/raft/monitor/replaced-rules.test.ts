@@ -1,7 +1,7 @@
 /** Runs the five monitors of details on real cases of raft-kv, with and without a replaced rule. */
 import { describe, expect, it } from 'vitest'
 import { watchCluster } from '../../../../checkers/raft/monitor/watch.ts'
-import { together } from '../../../../harness/campaign/observers.ts'
+import { together } from '../../../../harness/simulator/campaign/observers.ts'
 import { RAFT_KV_INSIDE } from '../../../../systems/raft-kv/inspect.ts'
 import { MONITOR_CLAIMS } from '../../../reports/truth/monitor-claims.ts'
 import { Trace } from '../../../reports/truth/trace.ts'

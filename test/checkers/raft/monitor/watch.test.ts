@@ -4,7 +4,7 @@ import { monitorOf } from '../../../../checkers/raft/monitor/raft-monitor.ts'
 import { type RaftWindow, watchCluster } from '../../../../checkers/raft/monitor/watch.ts'
 import { resolveSettings, type Settings } from '../../../../harness/contracts/options.ts'
 import type { MessageType } from '../../../../harness/core/raft/message.ts'
-import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
+import { startSimCluster } from '../../../../harness/simulator/runtime/cluster.ts'
 import { raftKv } from '../../../../systems/raft-kv/system.ts'
 import { found, message, view } from './support/views.ts'
 

@@ -2,7 +2,7 @@
 import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
 import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
 import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
-import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
+import { startSimCluster } from '../../../../harness/simulator/runtime/cluster.ts'
 
 export const [SURVIVES, ROLLED_BACK, LATER] = [
   'committed-write-survives',

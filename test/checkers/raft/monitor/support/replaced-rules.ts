@@ -1,7 +1,8 @@
 /** Runs standard campaign cases of raft-kv with a replaced rule, which one of the five monitors of details should report. */
-import { drawCase } from '../../../../../harness/campaign/draw/draw-case.ts'
-import { runCase } from '../../../../../harness/campaign/run-case.ts'
+
 import { partsOf, subjectOf } from '../../../../../harness/execute/campaign/campaign-parts.ts'
+import { drawCase } from '../../../../../harness/simulator/campaign/draw/draw-case.ts'
+import { runCase } from '../../../../../harness/simulator/campaign/run-case.ts'
 import { RAFT_RULES } from '../../../../../systems/raft-kv/raft/rules.ts'
 import { raftKvWith } from '../../../../systems/raft-kv/broken.ts'
 
