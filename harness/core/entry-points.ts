@@ -9,7 +9,7 @@ export const ENTRY_POINTS = [
   'harness/cli/kubernetes/pod-main',
   'harness/cli/main',
   'harness/execute/campaign/explore-worker',
-  'harness/execute/directed/simulated-attempts-worker',
+  'harness/execute/guarantees/simulated-attempts-worker',
   'harness/execute/elections/seeds-worker',
   'harness/runtime/docker/attached/keeper-main',
   'harness/runtime/docker/reaping/watchdog-main',

@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { attemptReadme, runReadme } from '../../reports/bundle-readme.ts'
 import { filesOf, writeBundle } from '../run/store/bundle.ts'
-import { judgeStored } from './directed/stored-attempt.ts'
+import { judgeStored } from './guarantees/stored-attempt.ts'
 import { type OpenedAttempt, type OpenedRun, openStored, recorded } from './stored-folder.ts'
 
 /**

@@ -13,8 +13,8 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import { partsOf } from './campaign/campaign-parts.ts'
 import { keepCase, readCase } from './campaign/stored-case.ts'
-import { type PreparedAttempt, prepareAgain } from './directed/prepare-attempts.ts'
 import type { FinishedRun } from './finished-run.ts'
+import { type PreparedAttempt, prepareAgain } from './guarantees/prepare-attempts.ts'
 import { admit, openStored } from './stored-folder.ts'
 
 export type Repetition =

@@ -10,7 +10,7 @@ import { ROWS, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
 import { LITERAL, replaceAssigned } from '../core/recognise-secrets.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
-import { takesAnyCluster } from '../execute/directed/choose-forms.ts'
+import { takesAnyCluster } from '../execute/guarantees/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
 import {
   byName,

@@ -2,7 +2,7 @@
 
 import { formName, type ReportedForm } from '../../reports/guarantee-cases.ts'
 import { writeGuaranteesPage } from '../../reports/write.ts'
-import { storedHistory } from '../execute/directed/stored-attempt.ts'
+import { storedHistory } from '../execute/guarantees/stored-attempt.ts'
 import type { Observer } from '../execute/observer.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
 import { byName } from './cell-options.ts'

@@ -1,9 +1,9 @@
 /** Finds out which defects of raft-kv the forms from outside catch with no more evidence than a user's store gives. */
 import { PluginError } from '../../harness/core/errors.ts'
 import { isRetried } from '../../harness/core/results/script-record.ts'
-import { type PreparedAttempt, prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
-import { simulateTry } from '../../harness/execute/directed/simulated-attempt.ts'
-import { judgeAttempt } from '../../harness/run/directed/judge-attempt.ts'
+import { type PreparedAttempt, prepareAttempts } from '../../harness/execute/guarantees/prepare-attempts.ts'
+import { simulateTry } from '../../harness/execute/guarantees/simulated-attempt.ts'
+import { judgeAttempt } from '../../harness/run/attempt/judge-attempt.ts'
 import type { Bug } from '../../systems/raft-kv/bugs/bug.ts'
 import { DISK_BUGS } from '../../systems/raft-kv/bugs/disks.ts'
 import { LOCK_BUGS } from '../../systems/raft-kv/bugs/locks.ts'

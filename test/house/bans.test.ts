@@ -11,7 +11,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\bverdict(:| =) (.*[^?][?:] )?'unknown'/,
     but: [
       'harness/core/verdict.ts',
-      'harness/run/directed/attempt-totals.ts',
+      'harness/run/attempt/attempt-totals.ts',
       'checkers/isolation/judge.ts',
       'reports/html/script/',
     ],
@@ -55,7 +55,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/run/drive/drive-async.ts',
       'harness/run/run-scenario.ts',
       'harness/execute/waits.ts',
-      'harness/execute/directed/simulated-attempts.ts',
+      'harness/execute/guarantees/simulated-attempts.ts',
       'harness/execute/campaign/shrink-stored-case.ts',
       'harness/runtime/docker/',
       'harness/runtime/entrances/target-watch.ts',

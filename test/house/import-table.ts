@@ -79,7 +79,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'node:zlib',
   ],
   'harness/run/store/': [...BASE, 'tar-stream', 'node:'],
-  'harness/run/directed/': [
+  'harness/run/attempt/': [
     ...BASE,
     ...harness('conductor/', 'observers/', 'run/', 'workloads/'),
     'nemesis/',

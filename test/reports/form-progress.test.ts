@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { STALL_NAMES } from '../../harness/core/results/script-record.ts'
-import { prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
-import { runForms } from '../../harness/execute/directed/run-forms.ts'
+import { prepareAttempts } from '../../harness/execute/guarantees/prepare-attempts.ts'
+import { runForms } from '../../harness/execute/guarantees/run-forms.ts'
 import { formProgress, formsCount } from '../../reports/text/form-progress.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 

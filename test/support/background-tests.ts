@@ -18,7 +18,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/contracts/plan',
   'nemesis/scenarios/**/*',
   'harness/execute/{recheck,retry-missed,try-risks}',
-  'harness/execute/directed/{run-forms,simulated-attempts}',
+  'harness/execute/guarantees/{run-forms,simulated-attempts}',
   'harness/generator/*',
   'harness/run/{written-plan,store/earlier-records,directed/closing-reads,directed/stall}',
   'harness/scenario/scenario-options',

@@ -1,7 +1,7 @@
 /** Runs forms of the directed scenarios on raft-kv in memory, for tests of their records and pages. */
-import { prepareAttempts } from '../../harness/execute/directed/prepare-attempts.ts'
-import { simulateTry } from '../../harness/execute/directed/simulated-attempt.ts'
-import { recordOf } from '../../harness/run/directed/judge-attempt.ts'
+import { prepareAttempts } from '../../harness/execute/guarantees/prepare-attempts.ts'
+import { simulateTry } from '../../harness/execute/guarantees/simulated-attempt.ts'
+import { recordOf } from '../../harness/run/attempt/judge-attempt.ts'
 import { formOf } from '../../reports/form-attempts.ts'
 import { guaranteesPage } from '../../reports/html/script/guarantees-page.ts'
 

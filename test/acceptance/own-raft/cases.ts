@@ -1,9 +1,9 @@
 /** The forms from outside must hold on correct stores, catch planted mistakes, and find the bugs of three Raft libraries. */
 
 import { isRetried } from '../../../harness/core/results/script-record.ts'
-import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
-import { simulateTry } from '../../../harness/execute/directed/simulated-attempt.ts'
-import { recordOf } from '../../../harness/run/directed/judge-attempt.ts'
+import { prepareAttempts } from '../../../harness/execute/guarantees/prepare-attempts.ts'
+import { simulateTry } from '../../../harness/execute/guarantees/simulated-attempt.ts'
+import { recordOf } from '../../../harness/run/attempt/judge-attempt.ts'
 import { besideBusyLoops } from '../support/busy-loops.ts'
 import { anomalyNames, recorded } from '../support/records.ts'
 import { EXAMPLE_STORE_CASES } from './example-store.ts'

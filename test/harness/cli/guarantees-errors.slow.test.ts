@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-vi.mock('../../../harness/execute/directed/run-forms.ts', async (original) => {
+vi.mock('../../../harness/execute/guarantees/run-forms.ts', async (original) => {
   const real = await original()
   async function* runForms(forms, ...rest) {
     yield* real.runForms(forms.slice(0, 1), ...rest)

@@ -6,7 +6,7 @@ import { readFileSync, realpathSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../harness/core/random.ts'
-import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
+import { prepareAttempts } from '../../../harness/execute/guarantees/prepare-attempts.ts'
 import { ordeal, ordealHere } from '../../support/ordeal-command.ts'
 import { renamedSystem, withFiles } from '../../support/plan-runs.ts'
 

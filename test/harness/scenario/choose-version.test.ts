@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
+import { prepareAttempts } from '../../../harness/execute/guarantees/prepare-attempts.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { allOnAvailableVersion, onAvailableVersion } from '../../../harness/scenario/choose-version.ts'

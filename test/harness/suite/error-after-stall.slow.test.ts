@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const first = vi.hoisted(() => ({ changes: {} }))
 
-vi.mock('../../../harness/execute/directed/run-forms.ts', async (original) => {
+vi.mock('../../../harness/execute/guarantees/run-forms.ts', async (original) => {
   const real = await original()
   async function* runForms(forms, ...rest) {
     const [form] = await Array.fromAsync(real.runForms(forms.slice(0, 1), ...rest))

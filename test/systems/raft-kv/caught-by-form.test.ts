@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { prepareAttempts } from '../../../harness/execute/directed/prepare-attempts.ts'
-import { simulate } from '../../../harness/execute/directed/simulated-attempt.ts'
+import { prepareAttempts } from '../../../harness/execute/guarantees/prepare-attempts.ts'
+import { simulate } from '../../../harness/execute/guarantees/simulated-attempt.ts'
 import { CAUGHT_BY_FORM } from '../../support/caught-by-form.ts'
 
 const SYSTEM = { system: 'raft-kv' }

@@ -1,7 +1,7 @@
 /** Runs forms from outside on the simulated store. A disguise changes what they see of it, so that it behaves like other stores. */
-import { prepareAttempts } from '../../../../harness/execute/directed/prepare-attempts.ts'
-import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { runSimulatedAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
+import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
+import { recordOf } from '../../../../harness/run/attempt/judge-attempt.ts'
+import { runSimulatedAttempt } from '../../../../harness/run/attempt/simulated-attempt.ts'
 import { startSimCluster } from '../../../../harness/simulator/runtime/cluster.ts'
 
 export const [SURVIVES, ROLLED_BACK, LATER] = [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { recordOf } from '../../../../harness/run/attempt/judge-attempt.ts'
 import { likelyLeader } from '../../../../nemesis/scenarios/outside/leader.ts'
 import { DECOY, NEW } from '../../../../nemesis/scenarios/outside/markers.ts'
 import { OUTSIDE_SCENARIOS } from '../../../../nemesis/scenarios/outside/scenarios.ts'

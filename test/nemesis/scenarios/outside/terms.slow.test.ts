@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { recordOf } from '../../../../harness/run/attempt/judge-attempt.ts'
 import { Store } from '../../../../nemesis/scenarios/outside/store.ts'
 import { raceVotes } from '../../../../nemesis/scenarios/outside/votes.ts'
 import { diagnosisOfForms } from '../../../../reports/diagnosis/raft-diagnosis.ts'
