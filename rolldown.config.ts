@@ -1,5 +1,5 @@
 /** Bundles the sources of each package into fewer files in its dist/. scripts/build.js says why. */
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import type { BuildOptions } from 'rolldown'
 import { ENTRY_POINTS } from './harness/core/entry-points.ts'
@@ -37,9 +37,14 @@ function packageIn(folder: string, entryPoints: readonly string[]): BuildOptions
   }
 }
 
+/** systems/lookup.ts loads each system by its path. */
+const SYSTEMS = globSync('systems/*/system.ts', { cwd: import.meta.dirname }).map((path) =>
+  path.slice(0, -'.ts'.length),
+)
+
 /** Ordeal comes last, because its declarations need those of the other two. */
 export default [
   packageIn('checkers/isolation-ts', []),
   packageIn('checkers/porcupine-ts', ['workers/part-worker']),
-  packageIn('.', ENTRY_POINTS),
+  packageIn('.', [...ENTRY_POINTS, ...SYSTEMS]),
 ]

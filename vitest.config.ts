@@ -14,6 +14,9 @@ import {
   SLOW_TESTS,
 } from './test/support/vitest-settings.ts'
 
+/** systems/lookup.ts loads a missing system by Node's loader, and vitest's own would then make a second copy of every module. */
+const setupFiles = ['./systems/index.ts']
+
 const config: ViteUserConfig = defineConfig({
   test: {
     reporters: ['default', './test/support/plain-line-reporter.ts'],
@@ -21,19 +24,30 @@ const config: ViteUserConfig = defineConfig({
     projects: [
       {
         ...FROM_SOURCE,
-        test: { name: 'house', include: [HOUSE_TESTS], env: NO_IMAGES, testTimeout: 180_000, maxWorkers: MAX_WORKERS },
+        test: {
+          name: 'house',
+          setupFiles,
+          include: [HOUSE_TESTS],
+          env: NO_IMAGES,
+          testTimeout: 180_000,
+          maxWorkers: MAX_WORKERS,
+        },
       },
       ...unitProjects('quick', { include: ['test/**/*.test.ts'], exclude: [SLOW_TESTS] }),
       ...unitProjects('slow', { include: [SLOW_TESTS], exclude: BACKGROUND_TESTS }),
       ...unitProjects('slow-background', { include: BACKGROUND_TESTS }, BACKGROUND_TIMEOUT_MS),
       // The next two inherit the user's choice of how to get images. Projects begin in the order of their names, so the images
       // are built beside the quick tests. The runs wait until both have freed the cores.
-      { ...FROM_SOURCE, test: { name: 'images', include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },
-      { ...FROM_SOURCE, test: { name: 'real-runs', include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } } },
+      { ...FROM_SOURCE, test: { name: 'images', setupFiles, include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },
+      {
+        ...FROM_SOURCE,
+        test: { name: 'real-runs', setupFiles, include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } },
+      },
       {
         ...FROM_SOURCE,
         test: {
           name: 'containers',
+          setupFiles,
           include: [CONTAINER_TESTS],
           env: BUILT_IMAGES,
           testTimeout: 300_000,

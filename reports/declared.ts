@@ -7,9 +7,9 @@ import { partOf } from '../harness/core/configuration.ts'
 import type { Declared } from '../harness/core/results/declared.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
 import { WORKLOADS } from '../harness/workloads/index.ts'
-import { knownSystem } from '../systems/index.ts'
+import { knownSystem } from '../systems/lookup.ts'
 
-export { isShipped, knownSystem } from '../systems/index.ts'
+export { isShipped, knownSystem } from '../systems/lookup.ts'
 
 export type TestedSetup = Pick<Scenario, 'system' | 'settings' | 'inFlight'> & { readonly workload?: string }
 

@@ -9,7 +9,7 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { serverCount } from '../harness/core/roles.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
 import { WORKLOADS } from '../harness/workloads/index.ts'
-import { SHIPPED_SYSTEMS } from '../systems/index.ts'
+import { shippedSystem } from '../systems/lookup.ts'
 
 type Repeated = Pick<RunRecord, 'scenario' | 'replay'>
 
@@ -23,7 +23,7 @@ export function safeRerunCommand(
   blamed: readonly PromiseRow[],
 ): string | undefined {
   const { scenario } = record
-  const system = SHIPPED_SYSTEMS.find(({ name }) => name === scenario.system)
+  const system = shippedSystem(scenario.system)
   // No option removes a key, but the row may have a value that is as good, such as a limit that no run reaches.
   const advice = blamed.flatMap(({ instead, removes, exposedBy }) => exposedBy?.safeValue ?? removes ?? instead ?? [])
   const pairs = [...new Set(advice)].map((each) => /^([\w.-]+)=(\S+)$/.exec(each)?.slice(1) ?? [])

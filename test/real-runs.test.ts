@@ -1,37 +1,16 @@
-/**
- * Runs etcd, RabbitMQ and Kafka once each, as part of `npm test`. The images are pulled or built as for a user's command.
- * A run is skipped if this machine has no engine, or cannot get its images.
- */
+/** Runs etcd once, as part of `npm test`. The image is pulled or built as for a user's command. */
 import { expect, it } from 'vitest'
 import { NO_TIMEOUT } from '../harness/vitest/test-run.ts'
-import { ordeal, temporaryFolder } from './support/ordeal-command.ts'
-import { imagesOrSkip } from './support/real-images.ts'
+import { SHIPPED_SYSTEMS } from '../systems/index.ts'
+import { listingModules } from './support/loaded-modules.ts'
+import { expectValidUnderKill } from './support/short-real-run.ts'
 
-it.for([
-  ['etcd', 'register', 'leader'],
-  // After a fall-back to 4.0.5, a kill of the leader sometimes meets the real bug rabbitmq/ra#508.
-  ['rabbitmq', 'queue', 'follower'],
-  ['kafka', 'log', 'leader'],
-])(
-  'a real cluster of %s is valid under the workload %s when a %s is killed',
-  // A build takes minutes. The build and the run have time limits of their own.
-  { timeout: NO_TIMEOUT },
-  async ([system, workload, role], context) => {
-    await imagesOrSkip(system, context)
-    const options = { system, workload, nemesis: `[{ at: 2s, kill: ${role}, for: 2s }]`, time: '8s', rate: '100' }
-    const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])
-    const { exitCode, stdout, stderr } = await ordeal([
-      'run',
-      ...args,
-      '--seed',
-      '1',
-      '--out',
-      temporaryFolder(),
-      '--json',
-    ])
-    expect(exitCode, `${stderr}\n${stdout}`).toBe(0)
-    const { verdict, faults } = JSON.parse(stdout)
-    expect(verdict).toBe('valid')
-    expect(faults).toMatchObject([{ type: 'kill', phases: { verified: expect.anything() } }])
-  },
-)
+const OTHER_SYSTEMS = SHIPPED_SYSTEMS.flatMap(({ name }) => (name === 'etcd' ? [] : `/systems/${name}/`))
+
+it('a real cluster of etcd is valid when its leader is killed, and the run loads no simulator, scenario or other system', // A build takes minutes. The build and the run have time limits of their own.
+{ timeout: NO_TIMEOUT }, async (context) => {
+  const run = { system: 'etcd', workload: 'register', role: 'leader', env: listingModules() }
+  const loaded = await expectValidUnderKill(run, context)
+  expect(loaded).toContain('/systems/etcd/system.ts')
+  expect(['/harness/simulator/', '/scenarios/', ...OTHER_SYSTEMS].filter((part) => loaded.includes(part))).toEqual([])
+})

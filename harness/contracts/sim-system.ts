@@ -143,6 +143,8 @@ export type SimSystem = SystemFacts & {
   readonly runtime: 'sim'
   /** The names of the deliberate defects that `--set bug=NAME` enables. */
   readonly bugs: readonly string[]
+  /** Describes one of those defects. Its first sentence names the mistake, and reports quote it without its brackets. */
+  describeBug?(name: string): string | undefined
   /** All coverage marks that the system can hit. A campaign reports those that it never saw. */
   readonly marks: readonly string[]
   /** Returns the volatile state of a node before its start event. */

@@ -15,12 +15,13 @@ export const ENTRY_POINTS = [
   'harness/runtime/docker/reaping/watchdog-main',
   'harness/runtime/host/keeper-main',
   'systems/etcd/peer-proxy/main',
+  'systems/index',
 ] as const
 
 const HERE = import.meta.url
 
 /** Returns the module's TypeScript source in a clone, and its built file in an installed package. */
-export function entryPoint(path: (typeof ENTRY_POINTS)[number]): URL {
+export function entryPoint(path: (typeof ENTRY_POINTS)[number] | `systems/${string}/system`): URL {
   return packageFile(HERE.endsWith('.ts') ? `${path}.ts` : `dist/${path}.js`)
 }
 

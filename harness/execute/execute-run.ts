@@ -41,6 +41,7 @@ import { ClientObserver } from './clients/client-observer.ts'
 import { withProducers } from './clients/producers.ts'
 import { createLog } from './declare-ahead.ts'
 import { displayPath } from './display-path.ts'
+import { explainByLogs } from './explain-by-logs.ts'
 import { type FinishedRun, withBlame, withQuotedLogs, withRecheck } from './finished-run.ts'
 import { keepingLogs } from './keeping-logs.ts'
 import { sayOnce } from './known-bugs.ts'
@@ -50,7 +51,7 @@ import { prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
 import { Room } from './room.ts'
 import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
-import { explainByLogs, type Simulation, simulate } from './trace-run.ts'
+import type { Simulation } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
 import { ownVersions } from './version.ts'
 import { type RunProgress, trackProgress } from './waits.ts'
@@ -130,6 +131,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   let unsaved: readonly string[]
   try {
     if (system.runtime === 'sim') {
+      const { simulate } = await import('./trace-run.ts')
       simulation = await simulate(system, run)
       driven = simulation.driven
     } else {

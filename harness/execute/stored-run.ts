@@ -3,7 +3,7 @@
 import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
 import { unrecordedFamilies } from '../../nemesis/own-families.ts'
 import { withQuotes } from '../../reports/quote-logs.ts'
-import { knownSystem } from '../../systems/index.ts'
+import { knownSystem } from '../../systems/lookup.ts'
 import { type Budget, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
 import { shownHistory } from '../core/history/before-closing.ts'

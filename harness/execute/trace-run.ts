@@ -1,10 +1,9 @@
 /**
- * Finds out what happened inside the nodes of a run. The monitors of a simulated Raft system take part
+ * Simulates a run, and finds out what happened inside its nodes. The monitors of a simulated Raft system take part
  * in the verdict, and all the rest only explains it.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
 import type { Watch } from '../contracts/checker.ts'
 import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
 import type { History } from '../core/history/history.ts'
@@ -33,13 +32,6 @@ import { startMonitored } from './monitored-cluster.ts'
 
 /** A failed simulation is rerun to record node internals until this long after the violation, or longer while a write is undecided. */
 const AFTER_VIOLATION_NS = 200e6
-
-/** Adds a summary of the Raft logs that were copied from real nodes. */
-export function explainByLogs({ findings, facts, history }: CheckedHistory): Findings {
-  const anomalies = findings.results.flatMap((result) => result.anomalies)
-  const finalLogs = facts.inside && summarizeLogs(facts.inside, history, leadAnomaly(anomalies))
-  return { ...findings, ...(finalLogs && { finalLogs }) }
-}
 
 export type Simulation = {
   /** The finished run, with the monitors among its checkers. */

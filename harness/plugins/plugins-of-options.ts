@@ -3,7 +3,7 @@
  * NAME`.
  */
 import { existsSync } from 'node:fs'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'

@@ -39,3 +39,9 @@ function unknownField(field: string, schema: v.GenericSchema): string {
   const nearest = nearestName(field, Object.keys(entries))
   return `there is no such field${nearest === undefined ? '' : `; did you mean '${nearest}'?`}`
 }
+
+export function nameTaken(from: string, what: string, name: string): PluginError {
+  return new PluginError('PLUGIN_TWICE', `${from}: there is another ${what} named '${name}'`, {
+    hint: 'Give yours another name.',
+  })
+}

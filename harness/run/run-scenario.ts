@@ -4,7 +4,7 @@
  */
 
 import type { ServiceSteps } from '../../nemesis/interpreter/runner.ts'
-import { knownSystem } from '../../systems/index.ts'
+import { knownSystem } from '../../systems/lookup.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'

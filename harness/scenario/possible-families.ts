@@ -9,6 +9,7 @@ import { faultFamily } from '../../nemesis/index.ts'
 import { FILE_SYSTEM, fileSystemOf } from '../contracts/file-system.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
+import { simPortNames } from '../contracts/sim-ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { canHitInstances } from '../contracts/takes-out.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
@@ -20,7 +21,6 @@ import { type EngineRefusals, tryClocks, tryEngine, tryLauncher } from '../runti
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
 import { type LinkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
-import { simPortNames } from '../simulator/runtime/ports.ts'
 
 export type PossibleFamilies = { readonly families: readonly FaultFamily[]; readonly leftOut: readonly string[] }
 

@@ -4,7 +4,7 @@
  */
 
 import { riskLines } from '../../reports/risk-sentences.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { displayPath } from '../execute/display-path.ts'

@@ -2,9 +2,7 @@
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { Declared } from '../../harness/core/results/declared.ts'
-import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
-import { WATCH_BUGS } from '../../systems/raft-kv/watch/bugs.ts'
-import { chosenSettings, declaredFor, type TestedSetup } from '../declared.ts'
+import { chosenSettings, declaredFor, knownSystem, type TestedSetup } from '../declared.ts'
 import { listed } from '../format.ts'
 import { omittedKeySentences } from '../safety-sentences.ts'
 
@@ -98,9 +96,8 @@ function weakerGuarantee(tested: TestedSetup, rows: readonly PromiseRow[], decla
 
 export function defectSentences({ system, settings: { bug } }: TestedSetup): readonly string[] {
   if (bug === undefined || bug === 'none') return []
-  // The description of a bug states the mistake, then its sources in brackets.
-  const [mistake] =
-    [...BUGS, ...WATCH_BUGS].find(({ name }) => system === 'raft-kv' && name === bug)?.story.split(/ \(|\.(?: |$)/) ??
-    []
+  const known = knownSystem(system)
+  const description = known?.runtime === 'sim' ? known.describeBug?.(bug) : undefined
+  const [mistake] = description?.split(/ \(|\.(?: |$)/) ?? []
   return [`Deliberate defect: ${mistake?.replace(/^./, (letter) => letter.toLowerCase()) ?? bug}.`]
 }

@@ -58,8 +58,7 @@ function listTestFiles(): readonly TestFile[] {
 
 /** Runs `npm test`, and returns all that it has not run. */
 async function afterNpmTest(all: Work, steps: Steps): Promise<Work> {
-  const house = all.files.filter(({ project }) => project === 'house').map(({ name }) => name)
-  const finished = await steps.npmTest([...all.checks, ...house])
+  const finished = await steps.npmTest()
   return only(all, (name) => !finished.has(name))
 }
 

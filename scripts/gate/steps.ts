@@ -26,24 +26,14 @@ export class Steps {
     if (isOk !== undefined) this.#board.count(name, isOk ? NO_TESTS : ONE_FAILURE)
   }
 
-  /**
-   * Runs `npm test` as the README says, and returns the names of what has got a result. `checked` are the checks and
-   * files of `npm run check`, which comes first and reports only its sum.
-   */
-  async npmTest(checked: readonly string[]): Promise<ReadonlySet<string>> {
+  /** Runs `npm test` as the README says, and returns the names of the files that have got a result. */
+  async npmTest(): Promise<ReadonlySet<string>> {
     const title = 'npm test'
     const finished = new Set<string>()
     const onLine = (line: string): void => {
       const [text = '', json] = line.split(MESSAGE_LINE)
       if (json === undefined || text !== '') console.log(text)
-      if (this.#programs.isInterrupted) return
-      const [, passed] = /^(\d+) passed, 0 failed$/.exec(text) ?? []
-      if (passed !== undefined && finished.size === 0) {
-        this.#board.count(title, { ...NO_TESTS, passed: Number(passed) })
-        for (const name of checked) this.#board.count(name, NO_TESTS)
-        for (const name of checked) finished.add(name)
-      }
-      if (json === undefined) return
+      if (this.#programs.isInterrupted || json === undefined) return
       const message: Message = JSON.parse(json)
       if (message.type === 'file') finished.add(message.name)
       this.#take(message, title)

@@ -5,7 +5,7 @@ import { tryClocks } from '../../harness/runtime/docker/engine-support.ts'
 import type { ImageObserver } from '../../harness/runtime/docker/images/image-progress.ts'
 import { refuseEmulated } from '../../harness/runtime/docker/wall-clock/clock-helper.ts'
 import { getHelperImage, getImages } from '../../harness/runtime/start.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import type { Tested } from './first-suite.ts'
 
 /** Returns why clocks cannot be skewed on this machine, or undefined. An unavailable image is left for the suite to report. */

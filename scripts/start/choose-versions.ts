@@ -11,7 +11,7 @@ import { imageExists } from '../../harness/runtime/docker/images/images.ts'
 import { ANSWER_MS, pullFirst } from '../../harness/runtime/docker/images/pull-image.ts'
 import { getImages } from '../../harness/runtime/start.ts'
 import { image, vendorImage, versions } from '../../systems/etcd/images.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { PACKAGED_ETCD } from './first-suite.ts'
 
 /** Gets the default etcd if that needs no compiler. Otherwise it builds Debian's, and returns the reason. */

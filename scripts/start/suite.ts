@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { unlessEnding } from '../../harness/runtime/host/cleanup.ts'
 import { getImages } from '../../harness/runtime/start.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import type { Tested } from './first-suite.ts'
 import { LOG_WRITER } from './images-log.ts'
 

@@ -36,7 +36,8 @@ export function createRaftKv(bugs: readonly Bug[]): SimSystem {
       last = { settings, rules: rulesOf.get(setting(settings, 'bug')) ?? RAFT_RULES, features: featuresOf(settings) }
     return last
   }
-  const names = [...bugs, ...WATCH_BUGS].map(({ name }) => name)
+  const stories = new Map([...bugs, ...WATCH_BUGS].map(({ name, story }) => [name, story]))
+  const names = [...stories.keys()]
   return {
     name: 'raft-kv',
     summary: 'a simulated key-value store on Raft: registers, lists, transactions, locks, watches',
@@ -49,6 +50,7 @@ export function createRaftKv(bugs: readonly Bug[]): SimSystem {
     outcomes: RAFT_KV_OUTCOMES,
     nodes: { min: 1, max: 7 },
     bugs: names,
+    describeBug: (name) => stories.get(name),
     marks: MARKS,
     moments: raftKvMoments,
     init: (context) => emptyState(context, variantOf(context.settings).features),

@@ -126,6 +126,8 @@ const SIMULATED = [
   'harness/simulator/runtime/',
   ...SIMULATED_SYSTEMS,
   'harness/conductor/',
+  'nemesis/tasks/',
+  'nemesis/interpreter/',
   'harness/generator/',
   'harness/core/',
 ]

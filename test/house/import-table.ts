@@ -1,6 +1,6 @@
 /**
  * Says which folder may import which. `a/` is a folder with all that lies below it, and `a/*` means only the files directly
- * in it. A file obeys the most specific row that covers it, and may always import the other files of that row. An entry
+ * in it. A star before a slash stands for any one folder. A file obeys the most specific row that covers it, and may always import the other files of that row. An entry
  * may also name a package or a module of Node.
  */
 import manifest from '../../package.json' with { type: 'json' }
@@ -9,6 +9,9 @@ const CORE = 'harness/core/'
 /** Plugins are written against these two folders. */
 const BASE = [CORE, 'harness/contracts/']
 const PARTS = ['systems/', 'nemesis/', 'checkers/']
+const NEMESIS_AT_WORK = ['nemesis/tasks/', 'nemesis/interpreter/']
+/** A scenario acts through a workload's operations, and states its facts in the words of the checkers. */
+const OF_SCENARIOS = [...BASE, 'harness/workloads/', 'checkers/raft/facts/']
 const CLIENT_LIBRARIES = [...Object.keys(manifest.optionalDependencies), '@platformatic/kafka']
 
 const harness = (...folders: string[]): string[] => folders.map((folder) => `harness/${folder}`)
@@ -17,18 +20,21 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   [CORE]: ['valibot', 'pure-rand/', 'porcupine-ts', 'isolation-ts'],
   'harness/contracts/': [CORE],
   'harness/generator/': BASE,
-  'harness/conductor/': BASE,
+  'harness/conductor/': [...BASE, ...NEMESIS_AT_WORK],
   'harness/workloads/': [...BASE, 'harness/generator/', 'valibot'],
-  'nemesis/scenarios/': [...BASE, 'harness/workloads/', 'checkers/raft/facts/', 'checkers/watch/'],
   'harness/observers/': [...BASE, 'node:'],
   'harness/command-client/': [...BASE, 'harness/runtime/host/', 'node:'],
   'harness/client-check/': [...BASE, 'reports/text/', 'node:'],
   'harness/simulator/trace/': [...BASE, 'harness/simulator/runtime/*'],
 
   'nemesis/': [...BASE, 'node:util'],
+  'nemesis/tasks/': BASE,
+  'nemesis/interpreter/': [...BASE, 'nemesis/tasks/'],
+  'nemesis/scenarios/': OF_SCENARIOS,
 
   // The first row covers every system in containers, so a new one needs no row. Simulated systems may use no package.
   'systems/': [...BASE, ...CLIENT_LIBRARIES, '@grpc/', '@bufbuild/protobuf', 'node:'],
+  'systems/*/scenarios/': [...OF_SCENARIOS, 'nemesis/scenarios/', 'checkers/watch/'],
   'systems/*': [...BASE, 'systems/', 'nemesis/', 'node:'],
   'systems/raft-kv/': [...BASE, 'systems/*'],
   'systems/elections/': [...BASE, 'systems/'],
@@ -42,7 +48,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   // Reports ask the parts for what records do not store. Only the files at the top read and write files.
   'reports/': [CORE, 'checkers/*'],
   'reports/*': [...BASE, 'reports/', 'harness/workloads/*', 'systems/*', 'checkers/*', 'node:'],
-  'reports/diagnosis/': [...BASE, 'reports/', 'checkers/*', 'nemesis/*', 'systems/raft-kv/'],
+  'reports/diagnosis/': [...BASE, 'reports/', 'checkers/*', 'nemesis/*'],
   'reports/suspects/': [...BASE, 'reports/', 'nemesis/*'],
   'reports/html/': [
     CORE,
@@ -73,8 +79,9 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
 
   'harness/run/': [...BASE, ...harness('conductor/', 'generator/', 'observers/'), 'systems/*', 'nemesis/'],
   'harness/run/closing/': [
-    'nemesis/families/',
     ...BASE,
+    'nemesis/families/',
+    'nemesis/tasks/',
     ...harness('conductor/', 'generator/', 'observers/', 'run/', 'workloads/'),
     'node:zlib',
   ],
@@ -93,17 +100,18 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'valibot',
     'yaml',
     'node:',
-    ...harness('command-client/', 'directed/*', 'run/store/', 'runtime/*', 'workloads/*'),
+    ...harness('command-client/', 'run/store/', 'runtime/*', 'workloads/*'),
   ],
   'harness/simulator/campaign/': [
     ...BASE,
     ...PARTS,
     'fast-check',
     'node:worker_threads',
-    ...harness('conductor/', 'generator/', 'run/', 'runtime/sim/', 'trace/'),
+    ...harness('conductor/', 'generator/', 'run/', 'simulator/'),
   ],
   'harness/app/': [
     ...BASE,
+    ...NEMESIS_AT_WORK,
     'checkers/eventually/',
     'node:',
     ...harness('conductor/', 'generator/', 'observers/', 'plugins/', 'run/', 'runtime/'),
@@ -114,7 +122,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'checkers/',
     '@babel/',
     'node:',
-    ...harness('conductor/plan/', 'plugins/', 'run/', 'runtime/', 'app/', 'workloads/'),
+    ...harness('plugins/', 'run/', 'runtime/', 'app/', 'workloads/'),
   ],
   'harness/execute/': [
     ...BASE,
@@ -122,8 +130,8 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'reports/',
     'isolation-ts',
     'node:',
-    ...harness('campaign/', 'client-check/', 'directed/', 'observers/', 'plugins/', 'run/', 'runtime/'),
-    ...harness('command-client/', 'scenario/', 'app/', 'trace/', 'workloads/'),
+    ...harness('client-check/', 'observers/', 'plugins/', 'run/', 'runtime/', 'simulator/'),
+    ...harness('command-client/', 'scenario/', 'app/', 'workloads/'),
   ],
   'harness/suite/': [
     ...BASE,
@@ -132,7 +140,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'reports/',
     'valibot',
     'node:',
-    ...harness('campaign/', 'execute/', 'plugins/', 'run/', 'scenario/'),
+    ...harness('execute/', 'plugins/', 'run/', 'scenario/', 'simulator/campaign/'),
   ],
 
   // Users enter through these folders.

@@ -5,8 +5,10 @@ import { IMPORT_TABLE } from './import-table.ts'
 
 const FOLDERS = ['harness', 'systems', 'nemesis', 'checkers', 'reports']
 
-const covers = (entry: string, path: string): boolean =>
-  entry.endsWith('/*') ? dirname(path) === dirname(entry) : path.startsWith(entry)
+function covers(entry: string, path: string): boolean {
+  if (entry.endsWith('/*')) return dirname(path) === dirname(entry)
+  return path.startsWith(entry.replace('*', path.split('/')[1]))
+}
 
 /** Describes each import of the file that the import table does not allow. */
 function forbidden({ path, imports }: SourceFile): readonly string[] {

@@ -15,7 +15,7 @@ function filesOf(script) {
   return JSON.parse(json).map(({ file }) => relative(ROOT, file))
 }
 
-it('every test file runs once, either in npm test or in npm run test:slow', () => {
+it('every test file runs once, in npm run check, npm test or npm run test:slow', () => {
   const quick = [...filesOf('check:house'), ...filesOf('test')]
   const all = globSync('{test,harness,systems,nemesis,checkers,reports,scripts}/**/*.test.*', {
     cwd: ROOT,

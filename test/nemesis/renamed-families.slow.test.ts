@@ -6,7 +6,7 @@ import { whyNotInjected } from '../../harness/scenario/possible-families.ts'
 import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
 import { faultViews } from '../../reports/fault-view.ts'
 import { partitionOf } from '../../reports/suspects/partition.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { ordealHere } from '../support/ordeal-command.ts'
 import { familiesOf, ran, withFiles } from '../support/plan-runs.ts'
 

@@ -3,7 +3,8 @@ import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { bytes, diskTotals } from '../../reports/disk-sentences.ts'
 import { htmlReport } from '../../reports/html/page.ts'
 import { textReport } from '../../reports/text/run.ts'
-import { SYSTEMS, systemNamed } from '../../systems/index.ts'
+import { SYSTEMS } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { lostMessageRun } from '../support/sample-lives.ts'
 
 const ALL = ['n1', 'n2', 'n3']

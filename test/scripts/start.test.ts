@@ -8,7 +8,7 @@ import { drawSchedule } from '../../harness/scenario/check-scenario.ts'
 import { loadRunPreparer } from '../../harness/scenario/prepare-run.ts'
 import { planSuite } from '../../harness/suite/suite-plan.ts'
 import { closingText, firstSuite } from '../../scripts/start/first-suite.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
 

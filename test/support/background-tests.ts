@@ -14,19 +14,17 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/cli/{nemesis-all,one-verdict,own-anomalies,plan-meaning,plan-tutorial,plugin-families}',
   'harness/cli/{same-verdict,search-limits,stored-kinds}',
   'harness/cli/check-{excerpts,foreign-transactions,kafka,page,reads-once,stored-tests,transactions}',
-  'nemesis/interpreter/*',
   'harness/contracts/plan',
-  'nemesis/scenarios/**/*',
   'harness/execute/{recheck,retry-missed,try-risks}',
   'harness/execute/guarantees/{run-forms,simulated-attempts}',
   'harness/generator/*',
-  'harness/run/{written-plan,store/earlier-records,directed/closing-reads,directed/stall}',
+  'harness/run/{written-plan,store/earlier-records,attempt/closing-reads,attempt/stall}',
   'harness/scenario/scenario-options',
   'harness/suite/{error-after-stall,hidden-losses,one-name}',
   'harness/workloads/*',
   'nemesis/**/*',
   'reports/{raft-diagnosis,truth/truth,html/page,html/timeline}',
-  'systems/{elections,raft-kv,txn-kv,etcd/wal}/*',
+  'systems/{elections,raft-kv,txn-kv,etcd/wal,kafka/scenarios}/*',
 ].map((pattern) => `test/${pattern}.slow.test.ts`)
 
 export const BACKGROUND_TIMEOUT_MS = 900_000

@@ -27,7 +27,7 @@ import { faultFamily } from '../../nemesis/index.ts'
 import { planSchedule } from '../../nemesis/schedule/schedule.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'
 import { Nemesis } from '../../nemesis/tasks/nemesis-script.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 
 /**

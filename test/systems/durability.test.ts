@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest'
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import { settingSentences } from '../../reports/diagnosis/setting-sentences.ts'
-import { SYSTEMS, systemNamed } from '../../systems/index.ts'
+import { SYSTEMS } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 
 const IN_CONTAINERS = SYSTEMS.filter(
   (system): system is ContainerSystem => system.runtime === 'containers' && system.localProcess === undefined,

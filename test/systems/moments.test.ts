@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../harness/contracts/options.ts'
-import { systemNamed } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 
 describe('the moments', () => {
   // A report names a moment whenever its trigger fired, so the name must be true whatever caused that.

@@ -9,7 +9,8 @@ import type { Scenario } from '../../harness/core/scenario.ts'
 import { runFacts } from '../../harness/run/judge/run-facts.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES, PLAN_FAMILIES } from '../../nemesis/index.ts'
-import { SYSTEMS, systemNamed } from '../../systems/index.ts'
+import { SYSTEMS } from '../../systems/index.ts'
+import { systemNamed } from '../../systems/lookup.ts'
 
 /** A citation must name a document: a web page, a paper with its year, a specification, or a program's --help text. */
 const DOCUMENT = /\b[a-z0-9-]+(\.[a-z0-9-]+)+\/\S|\b(19|20)\d\d\b|\bspecification\b|`\w+ --help`/

@@ -1,8 +1,7 @@
 /** Handles a name that is given as an argument instead of an option, such as `ordeal run etcd` for `--system etcd`. */
 import { existsSync } from 'node:fs'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
-import { SYSTEMS } from '../../../systems/index.ts'
-import { SCENARIOS } from '../../../systems/scenarios.ts'
+import { isShipped } from '../../../systems/lookup.ts'
 import { UsageError } from '../../core/errors.ts'
 import { nearestName } from '../../core/nearest.ts'
 import { quoted } from '../../core/replay-command.ts'
@@ -18,20 +17,22 @@ export function withSystemArguments<Options extends { readonly system?: string }
   options: Options,
   isTaken: (arg: string) => boolean = () => false,
 ): readonly [args: readonly string[], options: Options] {
-  const systems = args.filter((arg) => !isTaken(arg) && arg.split(',').every((name) => namesOf(SYSTEMS).includes(name)))
+  const systems = args.filter((arg) => !isTaken(arg) && arg.split(',').every(isShipped))
   if (systems.length === 0) return [args, options]
   const system = [...new Set([...systems, options.system ?? []].flat())].join()
   return [args.filter((arg) => !systems.includes(arg)), { ...options, system }]
 }
 
 /** Throws UsageError NOT_FOUND if an argument of `ordeal run` is no file, but a name that needs an option or another command. */
-export function refuseMisplacedName(arg: string): void {
-  const remedy = existsSync(arg) ? undefined : remedyFor(arg)
+export async function refuseMisplacedName(arg: string): Promise<void> {
+  const remedy = existsSync(arg) ? undefined : await remedyFor(arg)
   if (remedy === undefined) return
   throw new UsageError('NOT_FOUND', `there is no stored run ${arg}`, { hint: remedy, facts: { path: arg } })
 }
 
-function remedyFor(arg: string): string | undefined {
+async function remedyFor(arg: string): Promise<string | undefined> {
+  const { SYSTEMS } = await import('../../../systems/index.ts')
+  const { SCENARIOS } = await import('../../../systems/scenarios.ts')
   const [name = ''] = arg.split(/[:,]/)
   if ([...FAULT_FAMILIES.map(({ type }) => type), ...shippedPlans().keys()].includes(name))
     return `To inject these faults, write --nemesis ${quoted(arg)}`

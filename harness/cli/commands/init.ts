@@ -1,7 +1,7 @@
 /** `ordeal init` writes a small suite, a plan, and CI files that run them for pull requests and explore at night. It overwrites nothing. */
 
 import { existsSync, readFileSync } from 'node:fs'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import type { KnownBug } from '../../contracts/known-bug.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'

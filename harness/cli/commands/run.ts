@@ -35,7 +35,7 @@ type Output = { readonly json: boolean; readonly verbose: boolean; readonly open
 /** Repeats these stored runs in turn, changed by the options, or else makes the run that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
   const [paths, options] = withSystemArguments(args, typed, (arg) => storedKind(arg) !== undefined)
-  paths.forEach(refuseMisplacedName)
+  for (const path of paths) await refuseMisplacedName(path)
   const {
     out,
     json = false,

@@ -3,7 +3,8 @@
  */
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { ALGORITHMS } from '../../../systems/elections/index.ts'
-import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { hasImages } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'

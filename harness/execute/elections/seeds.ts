@@ -1,7 +1,7 @@
 /** Simulates elections under mixed faults, and writes no files. The `ordeal run` command of each seed repeats the same run. */
 import { composeWithClosing } from '../../../checkers/with-closing.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { workloadFor } from '../../contracts/workload.ts'

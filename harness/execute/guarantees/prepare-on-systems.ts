@@ -1,6 +1,6 @@
 /** Prepares directed scenarios for a list of systems. Each system gets the scenarios and the options that apply to it. */
 import type { LeftOutForm } from '../../../reports/guarantee-cases.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { optionsOfSystem } from '../../contracts/file-system.ts'
 import { CONFIG_PARTS, partOf } from '../../core/configuration.ts'
 import { UsageError } from '../../core/errors.ts'

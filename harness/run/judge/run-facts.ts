@@ -1,4 +1,4 @@
-import { isShipped, knownSystem } from '../../../systems/index.ts'
+import { isShipped, knownSystem } from '../../../systems/lookup.ts'
 import type { RunFacts } from '../../contracts/checker.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
 import type { Workload } from '../../contracts/workload.ts'

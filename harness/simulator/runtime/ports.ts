@@ -11,11 +11,10 @@ import {
   noSuchPort,
   type PortName,
   type PortOf,
-  portsWhere,
   type SimPorts,
   type StepOf,
 } from '../../contracts/ports.ts'
-import type { SimSystem } from '../../contracts/sim-system.ts'
+import { simPortNames, simulatedPorts } from '../../contracts/sim-ports.ts'
 import { CLIENT_MISHAPS } from '../../core/faults/client-links.ts'
 import type { MessageRule } from '../../core/faults/message-rule.ts'
 import { EPOCH_US } from '../../core/faults/wall-skew.ts'
@@ -73,22 +72,6 @@ type Handler<Port extends PortName> = {
 type Handlers = { readonly [Port in PortOf<'simulator'>]: Handler<Port> | undefined }
 
 /** A system needs both of these client functions to have the `admin` port. */
-const ADMINISTRATION = ['transfer', 'members']
-
-/**
- * Returns the names of the fault ports (injection mechanisms) that the simulator has for this system. `messages` needs
- * Raft messages that it can decode, and `admin` needs the client functions `transfer` and `members`.
- */
-export function simPortNames({ raft, functions }: Pick<SimSystem, 'raft' | 'functions'>): readonly PortName[] {
-  const isAdministered = ADMINISTRATION.every((f) => functions.includes(f))
-  return portNames(raft !== undefined, isAdministered)
-}
-
-function portNames(hasMessages: boolean, hasAdmin: boolean): readonly PortName[] {
-  const always = portsWhere(({ simulator }) => simulator === 'always')
-  return always.concat(hasMessages ? 'messages' : [], hasAdmin ? 'admin' : [])
-}
-
 export function createSimPorts({ nodes, traffic, operator, ...targets }: PortTargets): SimPorts {
   const handlers: Handlers = {
     process: new SimProcessPort(nodes, targets.processes),
@@ -103,7 +86,7 @@ export function createSimPorts({ nodes, traffic, operator, ...targets }: PortTar
     admin: operator && new AdminPort(nodes, operator),
   }
   return {
-    names: portNames(traffic !== undefined, operator !== undefined),
+    names: simulatedPorts(traffic !== undefined, operator !== undefined),
     perform: (step) => handlerOf(handlers, step.port).perform(step),
     measure: (check) => handlerOf(handlers, check.port).measure(check),
   }

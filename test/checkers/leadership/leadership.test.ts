@@ -7,7 +7,7 @@ import { type ElectionFacts, USUAL_ELECTION } from '../../../harness/core/electi
 import type { Json } from '../../../harness/core/json.ts'
 import { Random } from '../../../harness/core/random.ts'
 import { historyFrom } from '../../../harness/vitest/given-ops.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 
 let processes = 0
 

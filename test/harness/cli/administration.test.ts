@@ -7,7 +7,7 @@ import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scen
 import { kill } from '../../../nemesis/families/kill.ts'
 import { members } from '../../../nemesis/families/members.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 
 const scenario = (options: ScenarioOptions) =>
   scenarioFromOptions({ system: 'etcd', nemesis: 'upgrade', ...options }, 1)

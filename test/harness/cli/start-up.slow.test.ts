@@ -1,13 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { describe, expect, it } from 'vitest'
+import { listingModules } from '../../support/loaded-modules.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
-
-const LIST_MODULES = `import { registerHooks } from 'node:module'
-const loaded = []
-registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) })
-process.on('exit', () => console.error(loaded.join('\\n')))`
 
 const FILES = {
   'own.jsonl': ['invoke', 'ok']
@@ -20,7 +15,7 @@ const FOR_RUNS = [
   '/systems/',
   '/nemesis/',
   '/harness/workloads/',
-  '/harness/directed/',
+  '/harness/simulator/',
   '/reports/html/',
   '/dockerode/',
 ]
@@ -30,7 +25,12 @@ describe('a command loads only the modules that it needs', () => {
     ['--version', '/cli/main.ts', [...FOR_RUNS, '/checkers/']],
     ['check own.jsonl --model register', '/checkers/compose.ts', FOR_RUNS],
     ['check jepsen.edn --model register', '/porcupine-ts/', [...FOR_RUNS, '/isolation-ts/', '/checkers/compose.ts']],
-    ['run --time 100ms --nemesis none --rate 1000', '/reports/html/', ['/dockerode/', '/tar-stream/', '/fast-check/']],
+    [
+      'run --time 100ms --nemesis none --rate 1000',
+      '/reports/html/',
+      ['/dockerode/', '/tar-stream/', '/fast-check/', '/systems/etcd/', '/scenarios/'],
+    ],
+    ['run --system kafka --dry-run', '/systems/kafka/', ['/systems/etcd/', '/systems/raft-kv/', '/scenarios/']],
     [
       'check own.jsonl --model register --plugin ./plugin.mjs',
       '/harness/index.ts',
@@ -38,10 +38,8 @@ describe('a command loads only the modules that it needs', () => {
     ],
   ])('ordeal %s', async (line, needed, unneeded) => {
     const cwd = temporaryFolder()
-    for (const [name, text] of Object.entries({ ...FILES, 'list.mjs': LIST_MODULES }))
-      writeFileSync(join(cwd, name), text)
-    const env = { NODE_OPTIONS: `--import ${pathToFileURL(join(cwd, 'list.mjs'))}` }
-    const { exitCode, stderr } = await ordeal(line.split(' '), { cwd, env })
+    for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text)
+    const { exitCode, stderr } = await ordeal(line.split(' '), { cwd, env: listingModules() })
     expect(exitCode).toBe(0)
     expect(stderr).toContain(needed)
     expect(unneeded.filter((part) => stderr.includes(part))).toEqual([])

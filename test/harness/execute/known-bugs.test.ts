@@ -7,7 +7,8 @@ import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
-import { SHIPPED_SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { SHIPPED_SYSTEMS } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { SCENARIOS } from '../../../systems/scenarios.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -11,7 +11,7 @@ import { combined } from '../../../harness/suite/cell-options.ts'
 import { settingSentences } from '../../../reports/diagnosis/setting-sentences.ts'
 import { outageNotes } from '../../../reports/outage-sentences.ts'
 import { safetyRows } from '../../../reports/safety-sentences.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { planned } from './planned.ts'
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { tables } from '../../../checkers/tables/tables.ts'
 import { run as runTest } from '../../../harness/index.ts'
-import { addParts } from '../../../harness/plugins/load-plugins.ts'
+import { addParts } from '../../../harness/plugins/add-parts.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { tableOf } from '../../support/sick-store/compacted-log.ts'

@@ -26,7 +26,7 @@ describe('a failed assertion', () => {
   ])('of %s is recognised with the line that made it', (_, code) => {
     const { message, place } = failedAssertion(thrownBy(code), 5)
     expect(message).toMatch(/1.*2/)
-    expect(place.file).toMatch(/plan\/assertions\.test\.ts$/)
+    expect(place.file).toMatch(/interpreter\/assertions\.test\.ts$/)
   })
 
   it('loses the colours of its message, and is not confused with other errors', () => {
@@ -90,7 +90,7 @@ describe('a failed assertion', () => {
 
 it("an error from ordeal's own code is not blamed on the user's scenario", () => {
   const error = new TypeError('oops')
-  error.stack = `TypeError: oops\n    at f (${process.cwd()}/harness/directed/a.ts:1:1)\n    at async g (/home/me/a.test.ts:2:1)`
+  error.stack = `TypeError: oops\n    at f (${process.cwd()}/nemesis/scenarios/a.ts:1:1)\n    at async g (/home/me/a.test.ts:2:1)`
   expect(scenarioThrew(error)).toBe(error)
   expect(scenarioThrew(new TypeError('oops')).code).toBe('SCRIPT_THREW')
 })

@@ -20,7 +20,7 @@ import { focusOfRecord } from '../../../harness/simulator/trace/focus-of-record.
 import { InsideRecorder } from '../../../harness/simulator/trace/inside-recorder.ts'
 import { leadership } from '../../../harness/workloads/leadership/leadership.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
-import { systemNamed } from '../../../systems/index.ts'
+import { systemNamed } from '../../../systems/lookup.ts'
 import { FIRST_FAILING_SEEDS } from '../../../systems/raft-kv/bugs/first-failing-seeds.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'

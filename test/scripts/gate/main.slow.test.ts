@@ -31,7 +31,7 @@ it('works', async ({ skip }) => {
 function projectWith(...tiers) {
   const projects = tiers.map((name) => ({ test: { name, include: [`${name}.test.js`] } }))
   const scripts = CHECKS.map((name) => [name, `echo ${name} >>ignored/ran && test ! -e ignored/${name}`])
-  scripts.push(['test', `npm run --silent check:types && echo 5 passed, 0 failed && ${QUICK}`])
+  scripts.push(['test', `test ! -e ignored/pretest && ${QUICK}`])
   const { root, write } = cloneWith({
     'package.json': JSON.stringify({ type: 'module', scripts: Object.fromEntries(scripts) }),
     'vitest.config.js': `export default ${JSON.stringify({ test: { cache: false, projects } })}`,
@@ -72,13 +72,13 @@ const isRunning = (pid) => existsSync(`/proc/${pid}`) && !/\) Z /.test(readFileS
 describe('the gate', needs(tools('git', 'npm'), LINUX), () => {
   it('begins with `npm test` in CI, and repeats nothing that it has run', async () => {
     const { exitCode, output, last, ran } = await projectWith('house', 'quick', 'slow').gate('--npm-test')
-    expect([exitCode, last, ran], output).toEqual([0, '7 passed, 0 failed', ['check:types', 'quick', 'slow']])
+    expect([exitCode, last, ran], output).toEqual([0, '3 passed, 0 failed', ['quick', ...CHECKS, 'house', 'slow']])
     expect(output).toMatch(/ s {2}quick\.test\.js\n/)
   })
 
   it('fails if `npm test` fails before its tests, and still runs them', async () => {
     const { gate, plant } = projectWith('quick')
-    plant('check:types')
+    plant('pretest')
     const { exitCode, ran } = await gate('--npm-test')
     expect([exitCode, ran.at(-1)]).toEqual([1, 'quick'])
   })

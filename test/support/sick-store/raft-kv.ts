@@ -1,5 +1,5 @@
 /** These are copies of raft-kv that fall ill when a node restarts. Unlike the sick store, they have leaders and replicas. */
-import { knownSystem } from '../../../systems/index.ts'
+import { knownSystem } from '../../../systems/lookup.ts'
 
 const RAFT_KV = knownSystem('raft-kv')
 

@@ -10,7 +10,7 @@ import { pause } from '../../../../nemesis/families/pause.ts'
 import { tryJunit } from '../../../../reports/guarantees-junit.ts'
 import { scriptReport } from '../../../../reports/html/script/page.ts'
 import { guaranteesText } from '../../../../reports/text/guarantees.ts'
-import { systemNamed } from '../../../../systems/index.ts'
+import { systemNamed } from '../../../../systems/lookup.ts'
 
 const system = systemNamed('raft-kv')
 const LOAD = { workload: 'register', rate: 100, concurrency: 6 }

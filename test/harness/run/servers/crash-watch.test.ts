@@ -3,7 +3,7 @@ import { CrashWatch } from '../../../../harness/run/servers/crash-watch.ts'
 import { ServerWatch } from '../../../../harness/run/servers/server-watch.ts'
 import { membersOf } from '../../../../harness/runtime/docker/compose/project-config.ts'
 import { nodesOfProject } from '../../../../harness/runtime/docker/compose/project-nodes.ts'
-import { systemNamed } from '../../../../systems/index.ts'
+import { systemNamed } from '../../../../systems/lookup.ts'
 import { readLogs, sample, saveLogs, stamped, ZERO_AT } from '../../core/crashes/saved-logs.ts'
 
 const WAL = sample('rabbitmq-wal')

@@ -6,7 +6,7 @@ import { connectEngine } from '../../../../../harness/runtime/docker/engine/engi
 import { contextVariables } from '../../../../../harness/runtime/docker/engine/engine-context.ts'
 import { engineSocket } from '../../../../../harness/runtime/docker/runner.ts'
 import { skipWithoutEngine } from '../../../../../harness/vitest/test-run.ts'
-import { systemNamed } from '../../../../../systems/index.ts'
+import { systemNamed } from '../../../../../systems/lookup.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
 const ID = createHash('sha256').update('far').digest('hex')

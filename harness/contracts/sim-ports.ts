@@ -1,0 +1,19 @@
+/** Says which faults the simulator can inject, so that options can be checked without loading it. */
+import { type PortName, portsWhere } from './ports.ts'
+import type { SimSystem } from './sim-system.ts'
+
+const ADMINISTRATION = ['transfer', 'members']
+
+/**
+ * Returns the names of the fault ports (injection mechanisms) that the simulator has for this system. `messages` needs
+ * Raft messages that it can decode, and `admin` needs the client functions `transfer` and `members`.
+ */
+export function simPortNames({ raft, functions }: Pick<SimSystem, 'raft' | 'functions'>): readonly PortName[] {
+  const isAdministered = ADMINISTRATION.every((f) => functions.includes(f))
+  return simulatedPorts(raft !== undefined, isAdministered)
+}
+
+export function simulatedPorts(hasMessages: boolean, hasAdmin: boolean): readonly PortName[] {
+  const always = portsWhere(({ simulator }) => simulator === 'always')
+  return always.concat(hasMessages ? 'messages' : [], hasAdmin ? 'admin' : [])
+}
