@@ -1,4 +1,4 @@
-/** The stoppages are in sick-stores.test.ts. These are their near misses, the words of their findings, and the warning about slow answers. */
+/** The stoppages are in sick-stores.slow.test.ts. These are their near misses, the words of their findings, and the warning about slow answers. */
 import { describe, expect, it } from 'vitest'
 import { ExpiryWatch } from '../../../../harness/run/closing/expiry-watch.ts'
 import { textReport } from '../../../../reports/text/run.ts'
