@@ -19,9 +19,9 @@ type Series = { readonly node: string; readonly lines: readonly PlacedLine[] }
 /** Each entry has the series of one kind of line. */
 export type Kinds = readonly (readonly Series[])[]
 
-/** The calm start of a run lasts until `calmNs`. `key` is the key of a witness, and `suspects` are the nodes that a finding names. */
+/** The fault-free start of a run lasts until `faultFreeEndNs`. `key` is the key of a witness, and `suspects` are the nodes that a finding names. */
 export type Focus = Period & {
-  readonly calmNs: number
+  readonly faultFreeEndNs: number
   readonly key?: string | undefined
   readonly suspects?: readonly string[] | undefined
 }
@@ -62,12 +62,12 @@ function kindName({ text }: LogLine, shape: string): string | undefined {
   return kindOfLine(text)?.name ?? (/^\S.*[a-z]/i.test(shape) ? shape : undefined)
 }
 
-/** Ranks the kinds that the calm start lacks first, and then the rarest. A kind counts as more common for each node that has it. */
+/** Ranks the kinds that the fault-free start lacks first, and then the rarest. A kind counts as more common for each node that has it. */
 export function rareLines(kinds: Kinds, focus: Focus): readonly RankedLine[] {
   const choices = kinds.flatMap((kind) => {
     const all = linesIn(kind)
-    // A line without a timestamp may be from the calm start.
-    const isNew = all.every(({ timeNs }) => timeNs >= focus.calmNs)
+    // A line without a timestamp may be from the fault-free start.
+    const isNew = all.every(({ timeNs }) => timeNs >= focus.faultFreeEndNs)
     const commonness = kind.length * all.length
     return within(kind, focus).map(({ node, lines }): RankedLine => {
       const ofKey = lines.find((line) => namesKey(line, focus))
@@ -79,13 +79,13 @@ export function rareLines(kinds: Kinds, focus: Focus): readonly RankedLine[] {
   return choices.sort(byRank)
 }
 
-/** Ranks what the nodes keep repeating by how much more often they log it than the other nodes do, and than the calm start has it. */
+/** Ranks what the nodes keep repeating by how much more often they log it than the other nodes do, and than the fault-free start has it. */
 export function repeatedLines(kinds: Kinds, focus: Focus): readonly RankedLine[] {
   const lastThird = lastThirdOf(focus)
   const burstNs = (lastThird.toNs - lastThird.fromNs) / 4
   const choices = kinds.flatMap((kind) => {
     const late = within(kind, lastThird)
-    const all = linesIn(late).length + linesIn(kind).filter(({ timeNs }) => timeNs < focus.calmNs).length
+    const all = linesIn(late).length + linesIn(kind).filter(({ timeNs }) => timeNs < focus.faultFreeEndNs).length
     return within(kind, focus).flatMap(({ node, lines }): RankedLine[] => {
       const repeats = late.find((series) => series.node === node)?.lines ?? []
       const spanNs = (repeats.at(-1)?.timeNs ?? 0) - (repeats[0]?.timeNs ?? 0)

@@ -92,8 +92,8 @@ export function crashPointCause(
   if (blamed.length > 0 && hasStandInActed(record))
     blamed.unshift('The stand-in for EventBridge misbehaved too, so the points may not be the cause.')
   // Report first what was lost or duplicated without any fault, since the same cause may explain the damage during the kills.
-  const calm = `Outside every crash point: ${damageText(outside)}${blamed.length === 0 ? '' : ', so the points may not be the cause'}.`
-  const sentences = [...(damageCount(outside) === 0 ? [] : [calm]), ...blamed]
+  const faultFree = `Outside every crash point: ${damageText(outside)}${blamed.length === 0 ? '' : ', so the points may not be the cause'}.`
+  const sentences = [...(damageCount(outside) === 0 ? [] : [faultFree]), ...blamed]
   const { stalledNs = Infinity, killedNs = Infinity } = (damageCount(outside) === 0 ? worst : undefined) ?? {}
   const isOfWorst = ({ summary: { phases } }: FaultView) =>
     (phases.planned ?? -1) >= stalledNs && (phases.planned ?? -1) <= killedNs

@@ -6,7 +6,7 @@ import { instancesOf } from '../harness/core/service.ts'
 import { kindsIn, type RankedLine, rareLines } from './choose-lines.ts'
 import { findingsOf } from './findings.ts'
 import { caughtAt, type LogLine, type LogWindow, type RunLog, type StepLines, shortLine } from './log-window.ts'
-import { calmEndOf, choose, type LineSearch, searchOfWitness, serverLogs } from './quote-logs.ts'
+import { choose, faultFreeEndOf, type LineSearch, searchOfWitness, serverLogs } from './quote-logs.ts'
 import { type NodeLog, readLogs, readTail } from './read-node-logs.ts'
 
 /** Logs are read for as many witnesses as the page shows in full. */
@@ -42,7 +42,7 @@ export function readRunLog(directory: string, record: RunRecord, history: Histor
   const logs = readLogs(directory, record.zeroAt, [atNs], TIMELINE_BYTES)
   if (logs.length === 0) return undefined
   const most = Math.floor(MOST_LINES.timeline / logs.length)
-  const focus = { fromNs: 0, toNs: Infinity, calmNs: calmEndOf(history) }
+  const focus = { fromNs: 0, toNs: Infinity, faultFreeEndNs: faultFreeEndOf(history) }
   const parts = logs.map((log) => {
     const all = log.lines.filter(({ timeNs }) => timeNs >= 0)
     const series = all.length > most ? rareLines(kindsIn([log]), focus) : []
@@ -65,7 +65,7 @@ export function readStepLogs(
 ): readonly StepLines[] {
   const logs = stamped(readLogs(directory, zeroAt, [0]))
   if (logs.length === 0) return []
-  const [kinds, calmNs] = [kindsIn(logs), calmEndOf(history)]
+  const [kinds, faultFreeEndNs] = [kindsIn(logs), faultFreeEndOf(history)]
   const scenes = story.moments.filter(({ scene }) => scene)
   const steps = scenes.length > 0 ? scenes : story.moments.toSorted((a, b) => a.timeNs - b.timeNs)
   const ends = [
@@ -79,7 +79,7 @@ export function readStepLogs(
   ]
   return ends.map(({ title, toNs }, i) => {
     const fromNs = ends[i - 1]?.toNs ?? -Infinity
-    const choices = rareLines(kinds, { fromNs, toNs, calmNs })
+    const choices = rareLines(kinds, { fromNs, toNs, faultFreeEndNs })
     const parts = logs.map(({ node, lines: all, isWhole }) => {
       const during = all.filter(({ timeNs }) => timeNs > fromNs && timeNs <= toNs)
       const fits = during.length <= MOST_LINES.step

@@ -39,7 +39,10 @@ const STOPPING_NS = 1e9
 type Judged = RunRecord | ScriptRecord
 
 /** `sign` says how the system stopped working. It is absent for a violation of safety. A period without an end lasts as long as the logs. */
-export type LineSearch = Omit<Focus, 'calmNs'> & { readonly about: string; readonly sign?: Stall['sign'] | 'outage' }
+export type LineSearch = Omit<Focus, 'faultFreeEndNs'> & {
+  readonly about: string
+  readonly sign?: Stall['sign'] | 'outage'
+}
 
 /** Returns the record with the lines for its leading anomaly and its first finding. It stays as it is if the folder has no such lines. */
 export function withQuotes<Given extends Judged>(directory: string, record: Given, history: History): Given {
@@ -55,7 +58,7 @@ export function withQuotes<Given extends Judged>(directory: string, record: Give
   const endNs = Math.max(endOf(history), ...logs.map(({ lines }) => (lines.at(-1)?.timeNs || 0) - STOPPING_NS))
   const quotes = searches.flatMap((search): LogQuote[] => {
     const { focus, choices } = choose(kinds, { ...search, toNs: Math.min(search.toNs, endNs) }, history)
-    // Lines that a calm cluster logs too would only distract from those that it does not.
+    // Lines that a fault-free cluster logs too would only distract from those that it does not.
     const isNew = search.sign === undefined && choices[0]?.reason === 'new'
     const lines = quoted(isNew ? choices.filter(({ reason }) => reason === 'new') : choices, focus, MOST_LINES)
     if (lines.length === 0) return []
@@ -76,7 +79,7 @@ export function choose(
   search: LineSearch,
   history: History,
 ): { focus: Focus; choices: readonly RankedLine[] } {
-  const focus: Focus = { ...search, calmNs: Math.min(calmEndOf(history), search.fromNs) }
+  const focus: Focus = { ...search, faultFreeEndNs: Math.min(faultFreeEndOf(history), search.fromNs) }
   const rare = rareLines(kinds, focus)
   if (search.sign === undefined) {
     if (rare.length > 0) return { focus, choices: rare }
@@ -93,7 +96,7 @@ export function choose(
   return { focus, choices: [...first, ...inTurn(repeated, mayHang, rare)] }
 }
 
-/** The period lasts from the first operation of the witness until the one that contradicts it. Without operations, it is all but the calm start. */
+/** The period lasts from the first operation of the witness until the one that contradicts it. Without operations, it is all but the fault-free start. */
 export function searchOfWitness(history: History, anomaly: Anomaly): LineSearch {
   const [first] = operationsOf(history, anomaly.ops.slice(0, 1)).operations
   const fromNs = first?.startNs ?? faultTimes(history)[0] ?? 0
@@ -149,8 +152,8 @@ function firstNodesIn(sentence: string, nodes: readonly string[]): readonly stri
   return first < 0 ? [] : words.slice(first, end < 0 ? undefined : end)
 }
 
-/** The calm start includes the start-up of the servers, and ends with the first fault. */
-export function calmEndOf(history: History): number {
+/** The fault-free start includes the start-up of the servers, and ends with the first fault. */
+export function faultFreeEndOf(history: History): number {
   return faultTimes(history)[0] ?? Infinity
 }
 

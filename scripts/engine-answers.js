@@ -7,7 +7,7 @@ import { endpointOf, localHost, usualHosts } from '../harness/runtime/docker/eng
 import { contextVariables } from '../harness/runtime/docker/engine/engine-context.ts'
 
 /** An idle Docker Desktop needs up to 10 s to wake. */
-const PATIENCE_MS = 15_000
+const TIMEOUT_MS = 15_000
 const [which, root = ''] = process.argv.slice(2)
 const { env } = process
 
@@ -27,7 +27,7 @@ function answers(place) {
     const { protocol, ...endpoint } = endpointOf(host, variables)
     process
       .getBuiltinModule(`node:${protocol}`)
-      .get({ ...endpoint, path: '/_ping', signal: AbortSignal.timeout(PATIENCE_MS) }, ({ statusCode }) =>
+      .get({ ...endpoint, path: '/_ping', signal: AbortSignal.timeout(TIMEOUT_MS) }, ({ statusCode }) =>
         resolve(statusCode < 500),
       )
       .on('error', () => resolve(false))

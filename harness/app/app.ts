@@ -11,7 +11,7 @@ import { limitsInForce, logIsFull } from '../core/node-limits.ts'
 import { BROKERS, type ServicePoint } from '../core/results/service.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { UndoList } from '../runtime/host/cleanup.ts'
-import { startKeeper } from '../runtime/local/local-cluster.ts'
+import { watchedFolder } from '../runtime/local/local-cluster.ts'
 import { localWatch } from '../runtime/local/local-watch.ts'
 import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
@@ -146,7 +146,7 @@ export class App {
     const added = await preparing.finally(() => this.signal.aborted && this.made.undoAll())
     this.signal.throwIfAborted()
     this.instances.push(...added)
-    this.trails.isCalm = true // A further program has destinations of its own.
+    this.trails.isFaultFree = true // A further program has destinations of its own.
     for (const { server } of added) appendFileSync(server.log, '')
     for (const instance of added) this.#limitLog(instance).catch(() => {}) // It rejects when the application stops.
     for (const watcher of this.#watchers) this.#watch(added)(...watcher)
@@ -211,7 +211,7 @@ export class App {
     const names = numbered.filter((each) => !taken.includes(each)).slice(0, count)
     const parts: InstanceParts = {
       ...program,
-      ...(await startKeeper(this.made)),
+      ...(await watchedFolder(this.made)),
       advertising,
       logs,
       watch: servers.watch,

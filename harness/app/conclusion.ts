@@ -10,8 +10,8 @@ import { APP } from '../core/service.ts'
 import { type Anomaly, concluded } from '../core/verdict.ts'
 import type { Observed } from '../observers/run-observer.ts'
 import { blameSteps } from './blame.ts'
-import type { Calm } from './calm-phase.ts'
 import { FOR_CONTAINERS } from './commands.ts'
+import type { FaultFree } from './fault-free-phase.ts'
 import { halfAnomaly, halfDoubts, halvesOf } from './halves.ts'
 import { GRACE_MS } from './instance.ts'
 import type { Load } from './load.ts'
@@ -22,40 +22,40 @@ import { strandedWarnings } from './stranded.ts'
 
 export type Tested = {
   readonly service: ServiceTest
-  readonly calm: Calm
+  readonly faultFree: FaultFree
   readonly steps: StepRunner
   readonly load: Load
 }
 
 export function conclusionOf(tested: Tested, history: History): ReturnType<Observed['conclude']> {
-  const { service, calm, steps, load } = tested
-  const { broker, patienceMs, feed } = service
+  const { service, faultFree, steps, load } = tested
+  const { broker, recoveryMs, feed } = service
   const { instances, quietMs, outboxWaitMs, scenario } = service.app
   const halves = halvesOf(feed.ledger, load.afterId, load.leftovers, scenario.results !== undefined)
   const app: ServiceRecord = {
-    calm: { inputs: calm.inputs, handled: calm.handled },
+    calm: { inputs: faultFree.inputs, handled: faultFree.handled },
     steps: stepsWithDamage(tested, history, halves),
     habits: broker.habits(),
     exits: instances.reduce((sum, { exits }) => sum + exits, 0),
     shortened: [...new Set(instances.flatMap(({ shortened }) => [...shortened]))],
     quietMs,
-    patienceMs,
+    patienceMs: recoveryMs,
     ...(halves.length > 0 && { halves }),
     ...(outboxWaitMs !== undefined && { outboxWaitMs }),
   }
   const stuckNs = app.steps.find((step) => step.stuckNs !== undefined)?.stuckNs
   const anomalies = [
     ...halves.map((each) => halfAnomaly(each, feed.ledger)),
-    ...(stuckNs === undefined ? [] : [stuck(stuckNs, patienceMs)]),
+    ...(stuckNs === undefined ? [] : [stuck(stuckNs, recoveryMs)]),
   ]
   const doubts =
-    calm.doubt === undefined
+    faultFree.doubt === undefined
       ? [...setupDoubts(service), ...steps.doubts, ...halfDoubts(feed.ledger, load.afterId, load.leftovers)]
-      : [withPlaces(calm.doubt, tested)]
+      : [withPlaces(faultFree.doubt, tested)]
   return {
     fields: { app },
-    warnings: calm.doubt === undefined ? warningsOf(tested, app) : outlivedWarning(tested),
-    notChecked: calm.doubt === undefined ? notCheckedIn(tested) : [],
+    warnings: faultFree.doubt === undefined ? warningsOf(tested, app) : outlivedWarning(tested),
+    notChecked: faultFree.doubt === undefined ? notCheckedIn(tested) : [],
     causes: [{ checker: APP, anomalies, stats: {}, ...concluded(anomalies, ...doubts) }],
   }
 }
@@ -76,10 +76,10 @@ function stepsWithDamage(
   })
 }
 
-function stuck(stuckNs: number, patienceMs: number): Anomaly {
+function stuck(stuckNs: number, recoveryMs: number): Anomaly {
   return {
     name: 'stuck-service',
-    sentence: `new inputs waited ${formatDurationMs(patienceMs)} in vain for their results, although the brokers worked and the instances ran`,
+    sentence: `new inputs waited ${formatDurationMs(recoveryMs)} in vain for their results, although the brokers worked and the instances ran`,
     cause: `The service is at fault: ordeal restarted it at ${(stuckNs / 1e9).toFixed(1)} s, and the fresh instances worked.`,
     ops: [],
   }
@@ -131,7 +131,7 @@ function outlivedWarning({ service }: Tested): readonly string[] {
     : []
 }
 
-function notCheckedIn({ service, calm, steps }: Tested): readonly string[] {
+function notCheckedIn({ service, faultFree, steps }: Tested): readonly string[] {
   const { app, feed, broker } = service
   return [
     !app.areResultsRelayed &&
@@ -147,8 +147,8 @@ function notCheckedIn({ service, calm, steps }: Tested): readonly string[] {
       !app.takesRequests &&
       !app.isAutoAcking &&
       'The service committed nothing to the brokers, so they cannot show which inputs it has given up.',
-    calm.resultsEach > 1 &&
-      `Even without faults, each input had at least ${calm.resultsEach} results. Ordeal did not check that none of them is missing.`,
+    faultFree.resultsEach > 1 &&
+      `Even without faults, each input had at least ${faultFree.resultsEach} results. Ordeal did not check that none of them is missing.`,
     feed.partitions.length === 1 &&
       broker.partitions > 2 &&
       'All inputs had the same key, so only one partition was tested.',

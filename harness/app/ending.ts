@@ -62,13 +62,13 @@ export async function endService(service: ServiceTest, afterId: number, works: b
  * theirs, and the quiet time has passed again. `awaited` has the inputs for which all that was done.
  */
 async function awaitOutbox(service: ServiceTest, afterId: number, isDone: () => boolean) {
-  const { app, feed, inputs, patienceMs } = service
+  const { app, feed, inputs, recoveryMs } = service
   const awaited = new Set(feed.ledger.missingBetween(afterId).map(({ id }) => id))
   if (awaited.size === 0 || inputs.printed.vanished > 0) return { awaited }
   await app.restart()
   await awaitConsumers(service)
   feed.rate = app.scenario.rate
-  const outcome = await awaitNewResults(service, patienceMs).finally(() => feed.stop())
+  const outcome = await awaitNewResults(service, recoveryMs).finally(() => feed.stop())
   if (outcome !== 'came') return { awaited, problem: 'new inputs had no results after the last restart' }
   const mayBePolled = app.scenario.settings['quiet'] === 'auto'
   app.outboxWaitMs = Math.max(app.quietMs, mayBePolled ? POLLER_MS : 0)

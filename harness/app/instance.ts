@@ -1,4 +1,4 @@
-/** One instance of the user's service is a local process that reaches the brokers and its database only through its own entrances. */
+/** One instance of the user's service is a local process that reaches the brokers and its database only through its own proxies. */
 import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { FollowedInstance } from '../contracts/service-support.ts'
@@ -7,12 +7,12 @@ import type { WatchCluster } from '../contracts/watch.ts'
 import { BROKERS } from '../core/results/service.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 import { namesEngine, signalContainers } from '../runtime/docker/marked-containers.ts'
-import { Entrances } from '../runtime/entrances/entrances.ts'
 import type { UndoList } from '../runtime/host/cleanup.ts'
 import { sealLog } from '../runtime/host/log-secrets.ts'
 import { killMarked, MARK } from '../runtime/host/process-tree.ts'
 import { LocalServer, type OnProcess } from '../runtime/local/local-server.ts'
 import { reservePorts } from '../runtime/local/reserve-ports.ts'
+import { LoopbackProxies } from '../runtime/proxies/loopback-proxies.ts'
 import { bypassProxy } from '../runtime/proxy-bypass.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
 import { filledIn, placeholdersIn, relayedBy } from './commands.ts'
@@ -36,8 +36,8 @@ export type AppProgram = {
   readonly env?: { readonly [name: string]: string }
   /** The servers to which the instance's connections are relayed. */
   readonly addresses: readonly ServerAddress[]
-  /** Returns the placeholders that lead the instance with this index to its entrances. */
-  placeholders(entrances: readonly ServerAddress[], index: number): { [name: string]: string }
+  /** Returns the placeholders that lead the instance with this index to its proxies. */
+  placeholders(proxies: readonly ServerAddress[], index: number): { [name: string]: string }
   /** If this is set, an instance is ready only once it has asked for inputs. */
   readonly mustConsume?: true
 }
@@ -62,21 +62,21 @@ type Own = {
   readonly database: DatabaseReader
   readonly trails: Trails
   readonly followed: FollowedInstance
-  readonly entrances: readonly [toBrokers: Entrances, toDatabases: Entrances]
+  readonly proxies: readonly [toBrokers: LoopbackProxies, toDatabases: LoopbackProxies]
   readonly namesEngine: boolean
   readonly folder: string
   readonly port: number
   readonly readyOnce: 'consumes' | 'listens' | 'connects'
 }
 
-/** Opens the entrances of the instance with this index, and starts nothing yet. */
+/** Opens the proxies of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
   const { command, env = {}, advertising, watch, made, trails } = parts
   const gate = new Gate()
   const followed = parts.follow()
   const allText = [command, ...Object.values(env)].join(' ')
   const databases = relayedBy(allText)
-  const toBrokers = await Entrances.open(parts.addresses, {
+  const toBrokers = await LoopbackProxies.open(parts.addresses, {
     advertising,
     watch,
     requests() {
@@ -86,7 +86,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   })
   made.add(async () => toBrokers.close())
   const database = new DatabaseReader(parts.isInput)
-  const toDatabases = await Entrances.open(databases, {
+  const toDatabases = await LoopbackProxies.open(databases, {
     requests({ host, port }) {
       gate.counts.toDatabases += 1
       return gate.pass(database, trails.tap(name, `${host}:${port}`))
@@ -118,7 +118,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
   const own = { server, gate, database, trails, followed, folder, port, namesEngine: namesEngine(allText) }
-  return new Instance({ ...own, readyOnce, entrances: [toBrokers, toDatabases] }, parts.signal)
+  return new Instance({ ...own, readyOnce, proxies: [toBrokers, toDatabases] }, parts.signal)
 }
 
 export class Instance {
@@ -184,7 +184,7 @@ export class Instance {
   }
 
   get connections(): number {
-    return this.#own.entrances.reduce((sum, { connections }) => sum + connections, 0)
+    return this.#own.proxies.reduce((sum, { connections }) => sum + connections, 0)
   }
 
   /** A wrapper such as `docker run` can die while the program lives, which its connections then show. */
@@ -223,7 +223,7 @@ export class Instance {
 
   /** Resets its connections to databases, and returns their number. */
   disconnectDatabases(): number {
-    const [, toDatabases] = this.#own.entrances
+    const [, toDatabases] = this.#own.proxies
     if (toDatabases.connections > 0) this.#note('reset')
     return toDatabases.reset()
   }
@@ -233,13 +233,13 @@ export class Instance {
     if (!onlyWriters || this.gate.heldWriters.length > 0) this.#note('reset')
     if (onlyWriters)
       return this.gate.heldWriters.map((stream) => stream.destroy(new Error('ordeal resets the connection'))).length
-    return this.#own.entrances.reduce((sum, entrances) => sum + entrances.reset(), 0)
+    return this.#own.proxies.reduce((sum, proxies) => sum + proxies.reset(), 0)
   }
 
   /** Begins or ends one fault that lets nothing pass between this instance and the servers or its database. */
   cutOff(fault: number, isCut: boolean): void {
     this.#cuts[isCut ? 'add' : 'delete'](fault)
-    for (const entrances of this.#own.entrances) entrances.stall(this.#cuts.size > 0)
+    for (const proxies of this.#own.proxies) proxies.stall(this.#cuts.size > 0)
   }
 
   #note(what: Parameters<Trails['noteOnInstance']>[1]): void {

@@ -19,7 +19,7 @@ export type ServiceTest = {
   readonly feed: Feed
   /** It aborts when the test ends, or the phase for which this value was made. */
   readonly signal: AbortSignal
-  readonly patienceMs: number
+  readonly recoveryMs: number
   readonly forbidsDuplicates: boolean
   readonly ignoredSettings: readonly IgnoredSetting[]
   /** How many instances consumed at first, and how long they took to begin. Another one may be standing by. */
@@ -57,7 +57,7 @@ export async function prepareTest(app: App, support: ServiceSupport, hosts: read
     inputs,
     feed,
     signal,
-    patienceMs: scenario.recoveryMs ?? support.patienceMs,
+    recoveryMs: scenario.recoveryMs ?? support.patienceMs,
     forbidsDuplicates: each === 'exactly-once',
     ignoredSettings: support.ignored?.(scenario) ?? [],
     start: { consumers: app.instances.length, timeMs: 0 },

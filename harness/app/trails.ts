@@ -55,7 +55,7 @@ export class Trails {
   readonly requestsTo: Map<string, number> = new Map()
   readonly ranks: Ranks = new Ranks()
   /** While this is set, the destinations of outputs are taken for the usual ones. */
-  isCalm = true
+  isFaultFree = true
   readonly #usualDestinations = new Set<string>()
   readonly #inputs: KnownInputs
   readonly #events = new Map<number, InputEvent[]>()
@@ -130,7 +130,7 @@ export class Trails {
       noted = what
     }
     const { destinations = [] } = request
-    if (this.isCalm) for (const each of destinations) this.#usualDestinations.add(each)
+    if (this.isFaultFree) for (const each of destinations) this.#usualDestinations.add(each)
     const isDetour = destinations.length > 0 && !destinations.some((each) => this.#usualDestinations.has(each))
     return { place, mayBeResult: mayBeResult(place, request), isDetour, positions, note }
   }

@@ -20,10 +20,10 @@ export type Recovery = { readonly passedId?: number; readonly wasStuck?: true; r
 type Outcome = 'came' | 'stood still' | 'not observed'
 
 /**
- * Waits until a new input of every partition has had its result. The patience counts from the last progress, and only while ordeal can
+ * Waits until a new input of every partition has had its result. The recovery time counts from the last progress, and only while ordeal can
  * send inputs and read results. Returns 'not observed' if it could not do that for as long.
  */
-export async function awaitNewResults({ feed, signal }: ServiceTest, patienceMs: number): Promise<Outcome> {
+export async function awaitNewResults({ feed, signal }: ServiceTest, recoveryMs: number): Promise<Outcome> {
   const { ledger } = feed
   const { newestId } = ledger
   const spentMs = { 'stood still': 0, 'not observed': 0 }
@@ -36,7 +36,7 @@ export async function awaitNewResults({ feed, signal }: ServiceTest, patienceMs:
     // A send can hang for seconds before it fails, and the brokers were already away then.
     if (Math.max(ledger.movedMs(newestId), feed.failedMs) >= lookedMs) spentMs['stood still'] = 0
     lookedMs = performance.now()
-    return spentMs[state] > patienceMs && state
+    return spentMs[state] > recoveryMs && state
   })
   return outcome as Outcome
 }
@@ -53,16 +53,16 @@ export async function awaitConsumers(service: ServiceTest): Promise<void> {
 
 /** Waits until the service works again, which it has last done at `afterId`. If it does not, fresh instances show whether it is stuck. */
 export async function awaitRecovery(service: ServiceTest, afterId: number): Promise<Recovery> {
-  const { app, feed, patienceMs, signal } = service
+  const { app, feed, recoveryMs, signal } = service
   const { instances } = app
   await awaitConsumers(service)
-  const outcome = await awaitNewResults(service, patienceMs)
+  const outcome = await awaitNewResults(service, recoveryMs)
   if (outcome === 'not observed') return { doubt: because('not-recovered', whyNotObserved(service)) }
   if (outcome === 'stood still') {
     // An instance that is still starting, or that keeps exiting, is not stuck.
     const wereRunning =
       consumersOf(service) >= service.start.consumers &&
-      instances.every(({ startedMs }) => performance.now() - startedMs >= patienceMs)
+      instances.every(({ startedMs }) => performance.now() - startedMs >= recoveryMs)
     if (!wereRunning)
       return {
         doubt: standstill(
@@ -73,7 +73,7 @@ export async function awaitRecovery(service: ServiceTest, afterId: number): Prom
     await Promise.all(instances.map((each) => each.kill()))
     await Promise.all(instances.map((each) => each.start()))
     await awaitConsumers(service)
-    if ((await awaitNewResults(service, patienceMs)) !== 'came')
+    if ((await awaitNewResults(service, recoveryMs)) !== 'came')
       return { doubt: standstill(service, 'fresh instances did no better') }
   }
   const passedId = feed.ledger.handledId
@@ -87,7 +87,7 @@ export async function awaitRecovery(service: ServiceTest, afterId: number): Prom
 }
 
 function standstill(service: ServiceTest, more: string): Doubt {
-  const sentence = `new inputs waited ${formatDurationMs(service.patienceMs)} in vain for their results, and ${more}`
+  const sentence = `new inputs waited ${formatDurationMs(service.recoveryMs)} in vain for their results, and ${more}`
   const advice = "Look for the cause in the instances' logs. If the service is only slow, give a longer --recovery-time"
   return { ...because('not-recovered', sentence, advice), ...lastLinesOf(service.app.instances) }
 }
@@ -108,7 +108,7 @@ export async function awaitQuiet(
   isDone: () => boolean,
   quietMs: number = service.app.quietMs,
 ): Promise<boolean> {
-  const { app, broker, feed, patienceMs, signal } = service
+  const { app, broker, feed, recoveryMs, signal } = service
   const { instances } = app
   const { ledger } = feed
   let movedMs = performance.now()
@@ -125,8 +125,8 @@ export async function awaitQuiet(
     before = { backlog, missing: ledger.missing.size }
     // A slow read may be about to show new results, so only the time until the last finished read began is known to be quiet.
     const stillMs = feed.readMs - Math.max(movedMs, ledger.changedMs, ...instances.map(({ startedMs }) => startedMs))
-    if (stillMs >= Math.max(quietMs, backlog === 0 ? 0 : Math.min(patienceMs, SLOWEST_COMMIT_MS))) return 'idle'
-    return nowMs - advancedMs >= 2 * quietMs + patienceMs && 'busy'
+    if (stillMs >= Math.max(quietMs, backlog === 0 ? 0 : Math.min(recoveryMs, SLOWEST_COMMIT_MS))) return 'idle'
+    return nowMs - advancedMs >= 2 * quietMs + recoveryMs && 'busy'
   })
   return outcome === 'idle'
 }

@@ -8,9 +8,9 @@ import type { RunObserver } from '../observers/run-observer.ts'
 import type { BegunRun } from '../run/run-scenario.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { App } from './app.ts'
-import { runCalmPhase } from './calm-phase.ts'
 import { conclusionOf, type Tested } from './conclusion.ts'
 import { endService } from './ending.ts'
+import { runFaultFreePhase } from './fault-free-phase.ts'
 import { SLOW_ANSWER_MS } from './feed.ts'
 import { type LastSteps, Load } from './load.ts'
 import { prepareTest, type ServiceTest } from './service-test.ts'
@@ -32,16 +32,16 @@ export async function withService(
   try {
     onWait('preparing the brokers for the service')
     const service = await prepareTest(app, support, hosts)
-    const calm = await runCalmPhase(service, onWait)
+    const faultFree = await runFaultFreePhase(service, onWait)
     const load = new Load(service.feed)
     const cluster = {
       ...clusterWith(brokers, service),
       open: () => load.client,
       stop: () => stop().finally(() => brokers.stop()),
     }
-    const limitText = `--recovery-time ${formatDurationMs(service.patienceMs)}`
+    const limitText = `--recovery-time ${formatDurationMs(service.recoveryMs)}`
     const steps = new StepRunner(app, support, cluster, blamingSteps(service), limitText)
-    return { cluster, run: runWith(run, { service, calm, load, steps }) }
+    return { cluster, run: runWith(run, { service, faultFree, load, steps }) }
   } catch (error) {
     await stop()
     await app.made.undoAll() // A signal may have run `stop` while the start was still creating things.
@@ -74,8 +74,8 @@ function clusterWith({ saveRaftLogs: _, ...brokers }: AsyncCluster, service: Ser
 }
 
 function runWith(run: BegunRun, tested: Tested): BegunRun {
-  const { service, calm, load, steps } = tested
-  const works = () => (calm.doubt ?? steps.failure) === undefined
+  const { service, faultFree, load, steps } = tested
+  const works = () => (faultFree.doubt ?? steps.failure) === undefined
   const lastSteps: LastSteps = {
     recover: async (nowNs) => (works() ? steps.finish(nowNs) : undefined),
     end: () => endService(service, load.afterId, works()),

@@ -12,7 +12,7 @@ import type { Said } from './observation.ts'
 const LOOK_MS = 25
 
 /** The check stops waiting for a client this long after the deadline. */
-const PATIENCE_MS = 1_000
+const TIMEOUT_MS = 1_000
 
 export type TimedAnswer = {
   readonly said: Said
@@ -41,7 +41,7 @@ export async function ask(client: AsyncClient, request: ClientRequest, deadlineM
     },
     () => {},
   )
-  const gaveUp = later(deadlineMs + PATIENCE_MS, undefined, { signal: done.signal })
+  const gaveUp = later(deadlineMs + TIMEOUT_MS, undefined, { signal: done.signal })
   try {
     const answer = await Promise.race([answerOf(client, request, deadlineMs), gaveUp])
     const tookMs = elapsed()

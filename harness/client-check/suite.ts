@@ -32,7 +32,7 @@ export type HonestyOptions = Pick<TrialSetting, 'firstOkMs'> & {
 
 const DEADLINE_MS = 1_000
 /** A trial for which the server was too slow is run once more, with a deadline that is this many times as long. */
-const PATIENCE = 5
+const LONGER_DEADLINES = 5
 
 /** Throws UsageError CLIENT_DIED, CLIENT_DOES_NOT_WORK or OTHER_KEY if the client cannot be judged at all. */
 export async function checkHonesty(subject: TestedClient, options: HonestyOptions = {}): Promise<HonestyReport> {
@@ -57,7 +57,7 @@ async function checkFunction(
     const seen = await tryOnce(subject, mode, tried, setting)
     // A second trial must not replace the evidence of a mistake.
     if (seen.reached || findingsOf(seen, slackMs).some(({ weight }) => weight === 'dishonest')) return seen
-    const again = await tryOnce(subject, mode, tried, { ...setting, deadlineMs: PATIENCE * deadlineMs })
+    const again = await tryOnce(subject, mode, tried, { ...setting, deadlineMs: LONGER_DEADLINES * deadlineMs })
     // After a longer failure, a correct client may back off for longer than the check allows.
     return again.usableAfterMs === undefined ? seen : again
   }

@@ -8,7 +8,7 @@
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
-import { endByKeeper, keep } from '../runtime/host/keeper.ts'
+import { endByWatchdog, keep } from '../runtime/host/watchdog.ts'
 
 export type ClientProcess = {
   readonly child: ChildProcessWithoutNullStreams
@@ -46,7 +46,7 @@ export function startClient(
     hasEnded = true
     killGroup(pid)
     release()
-    endByKeeper({ mark: `${MARK}=${mark}` })
+    endByWatchdog({ mark: `${MARK}=${mark}` })
   })
   return {
     child,

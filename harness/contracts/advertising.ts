@@ -9,8 +9,8 @@ export type AddressTranslator = {
   reply(bytes: Uint8Array): readonly Uint8Array[]
 }
 
-/** Resolves with a function that makes a translator for each connection. Clients reach `servers[i]` at `entrances[i]`. */
+/** Resolves with a function that makes a translator for each connection. Clients reach `servers[i]` at `proxies[i]`. */
 export type Advertising = (
   servers: readonly ServerAddress[],
-  entrances: readonly ServerAddress[],
+  proxies: readonly ServerAddress[],
 ) => Promise<() => AddressTranslator>

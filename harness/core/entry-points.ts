@@ -11,9 +11,9 @@ export const ENTRY_POINTS = [
   'harness/execute/campaign/explore-worker',
   'harness/execute/guarantees/simulated-attempts-worker',
   'harness/execute/elections/seeds-worker',
-  'harness/runtime/docker/attached/keeper-main',
+  'harness/runtime/docker/attached/watchdog-main',
   'harness/runtime/docker/reaping/watchdog-main',
-  'harness/runtime/host/keeper-main',
+  'harness/runtime/host/watchdog-main',
   'systems/etcd/peer-proxy/main',
   'systems/index',
 ] as const

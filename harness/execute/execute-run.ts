@@ -40,6 +40,7 @@ import { budgetOf, checkersOf, checkRun, raftLogOf } from './checkers-of-run.ts'
 import { ClientObserver } from './clients/client-observer.ts'
 import { withProducers } from './clients/producers.ts'
 import { createLog } from './declare-ahead.ts'
+import { DiskBudget } from './disk-budget.ts'
 import { displayPath } from './display-path.ts'
 import { explainByLogs } from './explain-by-logs.ts'
 import { type FinishedRun, withBlame, withQuotedLogs, withRecheck } from './finished-run.ts'
@@ -49,7 +50,6 @@ import { lookForLeader } from './look-for-leader.ts'
 import { type Observer, sharingOf } from './observer.ts'
 import { prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
-import { Room } from './room.ts'
 import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
 import type { Simulation } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
@@ -112,8 +112,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const rehearsed = rehearsePlans({ ...given, workload: workloadFor(given.workload, system) }, given.faultPlans ?? [])
   const families = [...drawnFamilies(given), ...rehearsed.families]
   const workload = workloadFor(retiring(given.workload, retirementOf(given, families)), system)
-  const room = new Room({ ...given, workload }, out)
-  for (const line of [...longRunWarnings(given, families), ...room.forecast()]) sayOnce(progress, line)
+  const diskBudget = new DiskBudget({ ...given, workload }, out)
+  for (const line of [...longRunWarnings(given, families), ...diskBudget.forecast()]) sayOnce(progress, line)
   const ports = portsNeeded({ families, plans: rehearsed })
   const wantsBriefLogs = !ports.includes('lines') && allowsBriefLogs(given.scenario.timeMs, rehearsed.triggers)
   const needs = { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
@@ -121,7 +121,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const prepared = { ...given, workload, scenario: servers.spec }
   const faults = chooseFaults(prepared, rehearsed, servers.refusals)
   const knownBugs = servers.warnOfKnownBugs({ faults: faults.families.map(({ type }) => type) }, given.versionWarnings)
-  const run = supervised(createRun(prepared, rehearsed, faults, { out, room }, progress), room, progress)
+  const run = supervised(createRun(prepared, rehearsed, faults, { out, diskBudget }, progress), diskBudget, progress)
   const { directory } = run.store
 
   // 2. Start the cluster, run the clients and the nemesis on it, and remove it whatever happens.
@@ -138,7 +138,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       const clientCheck = await beginClientCheck(system, run, progress.onMessage)
       cluster = keepingLogs(await servers.start(directory, portsNeeded(run)), run.store)
       progress.onStarted?.(runPrefix(directory))
-      room.watchLogs(cluster)
+      diskBudget.watchLogs(cluster)
       await requireMishapsPossible(cluster, rehearsed)
       const clients = new ClientObserver(run)
       cluster = run.scenario.producers ? await withProducers(cluster, system, run, clients) : clients.observe(cluster)
@@ -147,7 +147,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
       const tested =
         run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
       cluster = given.skipsSlowEvidence ? withoutSlowEvidence(tested.cluster) : tested.cluster
-      driven = await runOnServers(tested.run, sparingDisk(cluster, run, room), clients)
+      driven = await runOnServers(tested.run, sparingDisk(cluster, run, diskBudget), clients)
     }
   } finally {
     unsaved = await tearDown(run, cluster)
@@ -191,14 +191,14 @@ function chooseFaults(run: PreparedRun, { plans, families: planned, triggers }: 
   }
 }
 
-type Place = { readonly out: string; readonly room: Room }
+type Place = { readonly out: string; readonly diskBudget: DiskBudget }
 
 /** Creates the run's folder, and gives the steps in harness/run their checkers and clocks. */
 function createRun(
   run: PreparedRun,
   plans: Rehearsed,
   faults: Faults,
-  { out, room }: Place,
+  { out, diskBudget }: Place,
   progress: RunProgress,
 ): BegunRun {
   const { scenario, system, workload } = run
@@ -218,7 +218,9 @@ function createRun(
     runtime: { kind: system.runtime, hasLeader: leaderFactsIn(run).hasLeader },
     store,
     check: (history, facts) =>
-      compute(() => checkRun(checkersOf(workload, facts), history, facts, room.limited(budgetOf(scenario)), scenario)),
+      compute(() =>
+        checkRun(checkersOf(workload, facts), history, facts, diskBudget.limited(budgetOf(scenario)), scenario),
+      ),
     ...raftLogOf(system, workload),
     startedAt,
     versions: ownVersions(),

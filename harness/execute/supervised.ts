@@ -5,13 +5,13 @@ import type { AsyncCluster } from '../contracts/cluster.ts'
 import { asksForSweep } from '../core/plan/log-points.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import type { BegunRun } from '../run/run-scenario.ts'
+import type { DiskBudget } from './disk-budget.ts'
 import type { Observer } from './observer.ts'
-import type { Room } from './room.ts'
 
 /** A shorter run soon has its verdict anyway, so it is spared the cost of checking each op as it comes. */
 const WATCHED_MS = 300_000
 
-export function supervised(run: BegunRun, room: Room, { wantsEnd }: Observer): BegunRun {
+export function supervised(run: BegunRun, diskBudget: DiskBudget, { wantsEnd }: Observer): BegunRun {
   const { scenario, workload, runtime, store } = run
   const stops = scenario.stopOnViolation === true
   const isWatched = stops || asksForSweep(scenario) || scenario.timeMs >= WATCHED_MS
@@ -27,19 +27,19 @@ export function supervised(run: BegunRun, room: Room, { wantsEnd }: Observer): B
     ...(checker && { watch: { note } }),
     isViolated: () => isViolated,
     cutAt: ({ index, time }) =>
-      wantsEnd?.() ? {} : room.cutAt({ bytes: store.historyBytes, operations: index / 2, timeMs: time / 1e6 }),
+      wantsEnd?.() ? {} : diskBudget.cutAt({ bytes: store.historyBytes, operations: index / 2, timeMs: time / 1e6 }),
     onStatus: (status) => run.onStatus?.({ isViolated, ...status }),
   }
 }
 
 /** Leaves the nodes' Raft logs in their containers if their copies would take the disk that the reports need. */
-export function sparingDisk(cluster: AsyncCluster, { store }: BegunRun, room: Room): AsyncCluster {
+export function sparingDisk(cluster: AsyncCluster, { store }: BegunRun, diskBudget: DiskBudget): AsyncCluster {
   const { saveRaftLogs } = cluster
   if (saveRaftLogs === undefined) return cluster
   return {
     ...cluster,
     async saveRaftLogs(directory) {
-      if (room.holdsRaftLogs(store.historyBytes)) return saveRaftLogs.call(cluster, directory)
+      if (diskBudget.holdsRaftLogs(store.historyBytes)) return saveRaftLogs.call(cluster, directory)
       throw new Error('the disk has no room for them')
     },
   }

@@ -62,7 +62,7 @@ export function servicesClient(
   return (server, folder, services, seeds = []) => {
     const [addresses, names] = [[server, ...Object.values(services), ...seeds], Object.keys(services)]
     if (addresses.every(({ host }) => routeTo(host) === undefined)) return open(addresses, names, folder)
-    const entrances = Promise.all(addresses.map((address) => routeTo(address.host)?.entrance(address) ?? address))
-    return loadedClient(() => entrances.then((near) => open(near, names, folder)))
+    const proxies = Promise.all(addresses.map((address) => routeTo(address.host)?.entrance(address) ?? address))
+    return loadedClient(() => proxies.then((near) => open(near, names, folder)))
   }
 }

@@ -9,7 +9,7 @@ import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
 import { mostTelling } from './leader/refusing-followers.ts'
-import { Patience } from './patience.ts'
+import { ReadyTimeout } from './ready-timeout.ts'
 
 export type ReadinessQuestions = {
   /** Resolves if the node answers, and otherwise rejects or hangs. */
@@ -62,12 +62,12 @@ export function readyLimitMs(defaultMs = DEFAULT_LIMIT_MS): number {
  * Starts the timeout for these nodes to become ready. Raising --ready-limit above its default also extends, by the same factor,
  * the time allowed without progress in their logs. One option thus suffices for a server that starts slowly and silently.
  */
-export function patienceWith(
+export function readyTimeoutWith(
   nodes: readonly NodeAddress[],
   { lastLines }: Pick<ReadinessQuestions, 'lastLines'>,
   { deadlineMs, limitMs, nowMs = () => performance.now() }: Pick<ReadinessOptions, 'deadlineMs' | 'limitMs' | 'nowMs'>,
-): Patience {
-  return new Patience({
+): ReadyTimeout {
+  return new ReadyTimeout({
     quietMs: deadlineMs * Math.max(1, limitMs === undefined ? readyLimitMs() / DEFAULT_LIMIT_MS : 1),
     limitMs: limitMs ?? readyLimitMs(Math.max(deadlineMs, DEFAULT_LIMIT_MS)),
     logs: () => Promise.all(nodes.map(lastLines)),
@@ -87,19 +87,24 @@ export async function awaitReady(
 ): Promise<void> {
   const giveUp = new AbortController()
   const signal = options.signal === undefined ? giveUp.signal : AbortSignal.any([giveUp.signal, options.signal])
-  const patience = patienceWith(nodes, questions, options)
+  const readyTimeout = readyTimeoutWith(nodes, questions, options)
   const answers = new Map<string, string>()
   const awaitNode = async (node: NodeAddress): Promise<void> => {
     let answer = 'nothing was asked'
     let reportedMs = 0
-    // The deadline is that of `patience`, since it moves with the nodes' progress.
+    // The deadline is that of `readyTimeout`, since it moves with the nodes' progress.
     await until({ withinMs: Infinity, everyMs: options.intervalMs ?? INTERVAL_MS, signal }, async () => {
-      const leftMs = await patience.leftMs()
+      const leftMs = await readyTimeout.leftMs()
       if (leftMs <= 0) {
         const telling = nodes.find(({ name }) => name === mostTelling(answers)) ?? node
-        throw await notReady(telling, answers.get(telling.name) ?? answer, questions, Math.round(patience.allowedMs))
+        throw await notReady(
+          telling,
+          answers.get(telling.name) ?? answer,
+          questions,
+          Math.round(readyTimeout.allowedMs),
+        )
       }
-      const grownMs = Math.max(QUESTION_MS.first, patience.waitedMs / 10)
+      const grownMs = Math.max(QUESTION_MS.first, readyTimeout.waitedMs / 10)
       const questionMs = Math.ceil(Math.min(grownMs, QUESTION_MS.longest, leftMs))
       try {
         await awaitAnswer(questionMs, questions.answers(node, questionMs))
@@ -112,8 +117,8 @@ export async function awaitReady(
           answer = hideSecrets(messageOf(error))
         answers.set(node.name, answer)
       }
-      if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {
-        reportedMs = patience.waitedMs
+      if (readyTimeout.waitedMs - reportedMs >= REPORT_EVERY_MS) {
+        reportedMs = readyTimeout.waitedMs
         options.onProgress?.(progressText(node.name, answers))
       }
       await questions.checkAlive?.(node)

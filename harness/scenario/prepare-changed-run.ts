@@ -84,10 +84,10 @@ async function withOtherFaults(
   const { stored: scenario, tested } = await openStoredRun(folder, trustPlugins, onMessage)
   const stored = { ...tested, scenario: withAllSettings(scenario, tested) }
   refuseOtherTest(stored, changes)
-  const calm = mergedOptions(stored, typedOptions(stored), { nemesis: 'none' })
+  const faultFree = mergedOptions(stored, typedOptions(stored), { nemesis: 'none' })
   const asTyped = await ifSameSettings(
     stored,
-    loadRunPreparer(calm).then((preparer) => preparer.prepareOffline(0)),
+    loadRunPreparer(faultFree).then((preparer) => preparer.prepareOffline(0)),
   )
   const options = asTyped ? typedOptions(stored) : withoutFiles(stored, changes, onMessage)
   const { plans } = await loadFaults(itemsOf(changes.nemesis), { trustPlugins })

@@ -24,7 +24,7 @@ import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 /** After this many passes of one configuration, a run gets a chart only if its folder is kept, so that suite results stay small. */
 const CHARTS_MAX = 1_000
 /** While a job is free, the scheduler is asked this often whether the machine has room for it. */
-const ROOM_POLL_MS = 2_000
+const CAPACITY_POLL_MS = 2_000
 
 /**
  * The command that a report prints for repeating one run has this `--out` folder, so that it does not overwrite the
@@ -164,7 +164,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
 
 /** Waits until one of the runs ends. With `polls`, it waits no longer than until the scheduler should be asked again. */
 async function firstOf(runs: Iterable<Promise<unknown>>, polls: boolean): Promise<void> {
-  await Promise.race([...runs, ...(polls ? [sleep(ROOM_POLL_MS, undefined, { ref: false })] : [])])
+  await Promise.race([...runs, ...(polls ? [sleep(CAPACITY_POLL_MS, undefined, { ref: false })] : [])])
 }
 
 /** `alike` counts the cell's runs with the same outcome, including this one. Each draw of an exploration is another test. */

@@ -20,7 +20,7 @@ export type ScheduleOptions = {
   /** The most runs that may be under way at once. */
   readonly jobs?: number
   /** If given, a run begins beside others only while this returns true. It gets the number of runs under way. */
-  readonly hasRoom?: (running: number) => boolean
+  readonly hasCapacity?: (running: number) => boolean
 }
 
 /** `leastMs` is the minimum time that a run of the cell takes. */
@@ -123,10 +123,10 @@ export class Scheduler {
    * The start is in the future if all remaining cells are pausing after an error.
    */
   next(nowMs: number): SuiteTurn | undefined {
-    const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1, hasRoom } = this.#options
+    const { budgetMs = Number.POSITIVE_INFINITY, jobs = 1, hasCapacity } = this.#options
     const busy = this.#cells.filter(({ running }) => running > 0)
     const underWay = busy.reduce((sum, { running }) => sum + running, 0)
-    if (underWay >= jobs || (hasRoom?.(underWay) === false && underWay > 0)) return undefined
+    if (underWay >= jobs || (hasCapacity?.(underWay) === false && underWay > 0)) return undefined
     // Runs under way count too, and one that is alone uses the time of all jobs.
     const usedMs = (cell: Progress) =>
       (cell.spentMs + cell.running * (expectedMs(cell) || 1)) * (cell.runsAlone ? jobs : 1)

@@ -65,7 +65,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
   'harness/simulator/runtime/': BASE,
   'harness/runtime/docker/': [
     ...BASE,
-    ...harness('runtime/*', 'runtime/entrances/', 'runtime/host/'),
+    ...harness('runtime/*', 'runtime/proxies/', 'runtime/host/'),
     'systems/',
     'node:',
     'testcontainers',

@@ -77,7 +77,7 @@ const linesOf = (record, logs) => quoting(record, logs).quotes?.[0].lines
 const textsOf = (record, logs) => linesOf(record, logs)?.map(({ text }) => text)
 
 describe('the lines for an anomaly', () => {
-  it('lie between its first operation and the one that contradicts it, and are of kinds that the calm start lacks', () => {
+  it('lie between its first operation and the one that contradicts it, and are of kinds that the fault-free start lacks', () => {
     const n1 = [
       [-1, 'opened 3 files'],
       [8.5, 'too early'],
@@ -121,7 +121,7 @@ describe('the lines for an anomaly', () => {
     expect(textsOf(LOSS, { n1 })).toEqual(['[partition=k7-0] cut to offset 2', 'closed a socket'])
   })
 
-  it('are not called new if the calm start has every kind', () => {
+  it('are not called new if the fault-free start has every kind', () => {
     const n1 = [1, 20].map((seconds) => [seconds, 'took a snapshot'])
     expect(linesOf(LOSS, { n1 })).toMatchObject([{ timeNs: 20e9, reason: 'rare' }])
   })

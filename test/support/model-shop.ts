@@ -31,7 +31,7 @@ const SHOP = {
 
 /**
  * Orders wait while any fault is in force. `harm` maps a crash, such as 'orders>broker orders', to how often the waiting orders are
- * then billed. `calmLoss` is the number of an order that is lost without any fault. After `hangsAt` kills, no order is billed.
+ * then billed. `faultFreeLoss` is the number of an order that is lost without any fault. After `hangsAt` kills, no order is billed.
  * The kill with the number `slowAt` takes a second, in which more orders pile up. `late` maps a link to the number of kills after
  * which it is first used.
  */
@@ -96,7 +96,7 @@ function* healAll(runner) {
   for (const heal of (yield* runner.stop()).values()) yield* heal
 }
 
-function modelShop(links, { harm = {}, calmLoss, hangsAt = Infinity, slowAt, silent, late = {} }) {
+function modelShop(links, { harm = {}, faultFreeLoss, hangsAt = Infinity, slowAt, silent, late = {} }) {
   const [ops, done, harmed, waiting, billed] = [[], [], [], [], []]
   const traffic = links.map((link) => link.split(' ')).map(([from, to]) => ({ from, to, sent: 0, answered: 0 }))
   let [stall, dead, kills, orders] = ['', '', 0, 0]
@@ -129,7 +129,7 @@ function modelShop(links, { harm = {}, calmLoss, hangsAt = Infinity, slowAt, sil
       if (`${link.to}>${link.from}` !== silent) link.answered += 1
     }
     if (stall + dead === '' && kills < hangsAt) billed.push(...waiting.splice(0))
-    if (adds && ++orders !== calmLoss) waiting.push(orders)
+    if (adds && ++orders !== faultFreeLoss) waiting.push(orders)
     const added = [...(adds ? call('add', orders, orders) : []), ...call('read', null, [...billed])]
     ops.push(...added)
     return added

@@ -14,9 +14,9 @@ import { SETTLE_NS } from '../../core/plan/step.ts'
 import { placeText } from '../../core/plan/text.ts'
 import { riskSentence } from '../../core/results/risks.ts'
 import { STEP_TITLES } from '../../core/service.ts'
+import { DiskBudget } from '../../execute/disk-budget.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import type { Repetition } from '../../execute/repetition.ts'
-import { Room } from '../../execute/room.ts'
 import { type ProjectPreview, projectPreview } from '../../scenario/attach-option.ts'
 import { drawnFamilies } from '../../scenario/check-scenario.ts'
 import { longRunWarnings, retirementOf } from '../../scenario/long-run.ts'
@@ -47,7 +47,7 @@ export async function printDryRun(task: Repetition, out: string, isJson: boolean
     for (const warning of task.prepared.versionWarnings ?? []) printMessage(`warning: ${warning}`)
     const families = drawnFamilies(task.prepared)
     const workload = retiring(task.prepared.workload, retirementOf(task.prepared, families))
-    const forecast = new Room({ ...task.prepared, workload }, out).forecast()
+    const forecast = new DiskBudget({ ...task.prepared, workload }, out).forecast()
     for (const line of [...longRunWarnings(task.prepared, families), ...forecast]) printMessage(line)
   }
   const [data, text] =

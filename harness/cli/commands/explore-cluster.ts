@@ -45,8 +45,8 @@ export async function exploreCluster(typed: ClusterExploreOptions, elsewhere?: t
   if (budget !== undefined)
     printMessage(`exploring ${cell.exploration?.scope.subject} for ${budget}; Ctrl-C keeps what was found`)
   // Local processes and the user's own command may take a fixed port or file.
-  const findsRoom = typed.jobs === undefined && !isLocal(cell.system) && typed.before === undefined
-  const jobs = findsRoom && { findsRoom, jobs: String(Math.min(JOBS_MAX, availableParallelism())) }
+  const findsCapacity = typed.jobs === undefined && !isLocal(cell.system) && typed.before === undefined
+  const jobs = findsCapacity && { findsCapacity, jobs: String(Math.min(JOBS_MAX, availableParallelism())) }
   return suite(COMMAND, { ...options, out, ...jobs })
 }
 

@@ -13,7 +13,7 @@ import { readOption } from '../../core/option-rows.ts'
 import { integer, SEED_MAX } from '../../core/option-values.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { type Shard, seedsText, shardText } from '../../core/results/suite-result.ts'
-import { ClusterRoom } from '../../execute/cluster-room.ts'
+import { ClusterCapacity } from '../../execute/cluster-capacity.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { MACHINE_VARIABLE } from '../../execute/version.ts'
 import { excusedBy } from '../../suite/baseline.ts'
@@ -40,7 +40,7 @@ export type SuiteOptions = SuitePlanOptions &
     readonly list?: boolean
     readonly exitZero?: boolean
     /** If true, `jobs` is only the limit, and a further cluster starts when the machine has room for it. */
-    readonly findsRoom?: boolean
+    readonly findsCapacity?: boolean
   }
 
 const RETRIES_MAX = 100
@@ -79,10 +79,10 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     return publish([journal], baseline, { ...options, out }, only)
   }
   const command = commandOf(path, options)
-  const room = options.findsRoom === true ? new ClusterRoom() : undefined
-  const hasRoom = (running: number): boolean => room?.hasRoom(running) ?? true
-  const onStarted = (prefix: string): void => void room?.weigh(prefix)
-  const scheduler = new Scheduler(cells, { ...schedule, shard, budgetMs, hasRoom })
+  const capacity = options.findsCapacity === true ? new ClusterCapacity() : undefined
+  const hasCapacity = (running: number): boolean => capacity?.hasCapacity(running) ?? true
+  const onStarted = (prefix: string): void => void capacity?.weigh(prefix)
+  const scheduler = new Scheduler(cells, { ...schedule, shard, budgetMs, hasCapacity })
   const runInJob = schedule.jobs > 1 ? runnerInJobs(path, options, plan.identity) : undefined
   const excuse = baseline && options.failOnNew ? excusedBy(baseline, plan) : undefined
   await interruptible(
@@ -99,7 +99,9 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   return options.exitZero === true ? EXIT.valid : exitCode
 }
 
-export function scheduleOf(options: SuiteOptions): Required<Omit<ScheduleOptions, 'shard' | 'budgetMs' | 'hasRoom'>> {
+export function scheduleOf(
+  options: SuiteOptions,
+): Required<Omit<ScheduleOptions, 'shard' | 'budgetMs' | 'hasCapacity'>> {
   const retries = integer('retries', options.retries, 0, RETRIES_MAX)
   const jobs = readOption(options, 'jobs') ?? 1
   const firstSeed =

@@ -8,7 +8,7 @@ import type { Json } from '../../core/json.ts'
 import { CONTROL, LATE_ACKS } from '../../core/producers.ts'
 import { restoreSecrets } from '../../core/secrets.ts'
 import type { BegunRun } from '../../run/run-scenario.ts'
-import { Entrances } from '../../runtime/entrances/entrances.ts'
+import { LoopbackProxies } from '../../runtime/proxies/loopback-proxies.ts'
 import { routeTo } from '../../runtime/route-table.ts'
 import { keyName } from '../../workloads/numbered-keys.ts'
 import { createLog } from '../declare-ahead.ts'
@@ -61,7 +61,7 @@ export async function withProducers(
 async function reachBrokers(
   { probe, watch }: AsyncCluster,
   { name, producers, advertising }: ContainerSystem,
-): Promise<Pick<Entrances, 'addresses' | 'close'>> {
+): Promise<Pick<LoopbackProxies, 'addresses' | 'close'>> {
   invariant(probe !== undefined && producers !== undefined, 'producers run only against brokers in containers')
   const addresses = await Promise.all(
     probe.nodes.map(async ({ address }) => ({ host: address, ...(await producers.prepare(address)) })),
@@ -72,7 +72,7 @@ async function reachBrokers(
     throw new UsageError('NOT_TOGETHER', `a producer cannot reach the addresses that ${name} advertises`, {
       hint: 'Give the system the field `advertising`, which translates them.',
     })
-  return Entrances.open(addresses, { advertising, watch })
+  return LoopbackProxies.open(addresses, { advertising, watch })
 }
 
 class Producer implements AsyncClient {

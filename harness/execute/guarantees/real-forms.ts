@@ -34,7 +34,7 @@ const BUSY_SHARE = 0.85
 /** A further cluster starts only if the processors had room in a period of this length. */
 const LOAD_PERIOD_MS = 500
 /** While a form that depends on timing runs, ordeal starts only this share of the clusters that would fit on the machine. */
-const CALM_SHARE = 0.8
+const IDLE_SHARE = 0.8
 /** These errors end a long wait for the store, which a second try would repeat. Other jobs are blamed only if the machine was busy. */
 const ERRORS_OF_WAITS = ['CLIENT_DOES_NOT_WORK', 'NOT_JOINED']
 
@@ -66,7 +66,7 @@ function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined
  * Returns true if the form should run beside fewer clusters. That is cheaper than the second try after a miss on a busy machine.
  * A form with a rank takes that risk, so that the first bug comes early, and one that runs alone is repeated after any miss.
  */
-function needsCalm(form: PreparedAttempt): boolean {
+function needsIdleMachine(form: PreparedAttempt): boolean {
   const { isOptional = false, rank } = traitsOf(form) ?? {}
   return isOptional && rank === undefined && !runsAlone(form)
 }
@@ -74,7 +74,7 @@ function needsCalm(form: PreparedAttempt): boolean {
 /** The forms with a rank begin first. Those that depend on timing come next, because they may take minutes, which the rest can overlap. */
 function inStartingOrder(a: PreparedAttempt, b: PreparedAttempt): number {
   const rankOf = (form: PreparedAttempt) => traitsOf(form)?.rank ?? Number.MAX_SAFE_INTEGER
-  return rankOf(a) - rankOf(b) || Number(needsCalm(b)) - Number(needsCalm(a))
+  return rankOf(a) - rankOf(b) || Number(needsIdleMachine(b)) - Number(needsIdleMachine(a))
 }
 
 export function runsAlone(form: PreparedAttempt): boolean {
@@ -100,7 +100,7 @@ export class RealForms {
   readonly #checked = new Set<string>()
   readonly #images = new Map<string, ClusterImages | undefined>()
   /** How many clusters of each system fit on the engine. A system counts as heavy until its first cluster is weighed. */
-  readonly #room = new Map<string, number>()
+  readonly #capacity = new Map<string, number>()
   readonly #load = new LoadWatch(LOAD_PERIOD_MS)
   #latest: OpenForm | undefined
   #isStopped = false
@@ -140,7 +140,7 @@ export class RealForms {
     const [first] = [...this.#waiting].sort(inStartingOrder)
     const next = unfinished?.form ?? first
     if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
-    if (!this.#hasRoomFor(next)) return undefined
+    if (!this.#hasCapacityFor(next)) return undefined
     const open = unfinished ?? (await this.#open(next))
     this.#latest = open
     open.begun += 1
@@ -154,7 +154,7 @@ export class RealForms {
     return { ...earlier.turn, earlier }
   }
 
-  #hasRoomFor(next: PreparedAttempt): boolean {
+  #hasCapacityFor(next: PreparedAttempt): boolean {
     if (this.#running.keys().some(({ earlier }) => earlier !== undefined)) return false
     const { share = 1 } = this.#load.look(this.#running.size) ?? {}
     if (this.#options.jobs === undefined && this.#running.size > 0 && share > BUSY_SHARE) return false
@@ -167,8 +167,8 @@ export class RealForms {
     // An optional form may be out of reach anyway, so the others do not wait for its first try.
     if (runsAlone(form) && !form.spec.isOptional) return 1
     if (this.#options.jobs !== undefined) return this.#options.jobs
-    const room = this.#room.get(form.spec.system) ?? 1
-    return needsCalm(form) ? Math.max(1, Math.floor(CALM_SHARE * room)) : room
+    const capacity = this.#capacity.get(form.spec.system) ?? 1
+    return needsIdleMachine(form) ? Math.max(1, Math.floor(IDLE_SHARE * capacity)) : capacity
   }
 
   async #open(next: PreparedAttempt): Promise<OpenForm> {
@@ -210,15 +210,15 @@ export class RealForms {
   async #weigh(form: PreparedAttempt, prefix: string): Promise<void> {
     const { jobs, attemptInJob } = this.#options
     const { system } = form.spec
-    if (jobs !== undefined || attemptInJob === undefined || this.#room.has(system) || !hasOwnCluster(form)) return
-    this.#room.set(system, 1)
-    const { roomFor } = await import('../../runtime/docker/room.ts')
-    const room = await roomFor(prefix).catch(() => 1)
-    if (room === 1) return
+    if (jobs !== undefined || attemptInJob === undefined || this.#capacity.has(system) || !hasOwnCluster(form)) return
+    this.#capacity.set(system, 1)
+    const { capacityFor } = await import('../../runtime/docker/capacity.ts')
+    const capacity = await capacityFor(prefix).catch(() => 1)
+    if (capacity === 1) return
     this.#observer.onMessage?.(
-      `running up to ${room} clusters of ${system} at once, while the processors have room; --jobs sets another number`,
+      `running up to ${capacity} clusters of ${system} at once, while the processors have room; --jobs sets another number`,
     )
-    this.#room.set(system, room)
+    this.#capacity.set(system, capacity)
   }
 
   *#end(ended: EndedTurn): Generator<FormResult> {

@@ -4,7 +4,7 @@ import { endOf, inOrder, nodesOf, type TimedFault, type Timeline } from './timel
 /** This pause lets clients connect before the first fault, and lets a cluster elect a leader after a fault. */
 export const GAP_NS = 2e9
 /** The maximum length of a run that was shrunk to no faults. It is generous, since the anomaly may then appear at any time. */
-export const CALM_NS = 15e9
+export const FAULT_FREE_NS = 15e9
 const ROUND_NS = 1e8
 
 /**
@@ -12,7 +12,7 @@ const ROUND_NS = 1e8
  * rounds the times, so that the plan is easy to read.
  */
 export function tightened(timeline: Timeline, gapNs: number = GAP_NS): Timeline {
-  if (timeline.faults.length === 0) return { ...timeline, timeNs: Math.min(timeline.timeNs, CALM_NS) }
+  if (timeline.faults.length === 0) return { ...timeline, timeNs: Math.min(timeline.timeNs, FAULT_FREE_NS) }
   let busyUntilNs = 0
   let savedNs = 0
   const faults = timeline.faults.map((fault) => {

@@ -1,6 +1,6 @@
 /** The passes that shrink a fault schedule which reproduces a finding, in the order in which they are tried. */
 import { without } from '../../simulator/campaign/shrink/edits.ts'
-import { CALM_NS, GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
+import { FAULT_FREE_NS, GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
 import { mostSuspectFirst } from './suspects.ts'
 import { inOrder, type TimedFault, type Timeline } from './timeline.ts'
 
@@ -47,7 +47,7 @@ export async function narrowFaults(shrinking: Shrinking): Promise<void> {
 /** Halves the whole schedule, then each fault's duration, then the gaps between faults, each while the finding still reproduces. */
 async function shorten(shrinking: Shrinking): Promise<void> {
   const { best, attempt, showsOnce, isExact } = shrinking
-  const leastNs = isExact ? LEAST_NS.exact : best().faults.length === 0 ? CALM_NS : LEAST_NS.real
+  const leastNs = isExact ? LEAST_NS.exact : best().faults.length === 0 ? FAULT_FREE_NS : LEAST_NS.real
   // A duration just above a timeout of the system would be flaky, so it is halved only if a third of it also shows the finding.
   const halve = async (lengthsNs: readonly number[], edit: (share: number) => Timeline) =>
     Math.min(...lengthsNs) >= 2 * leastNs && (await showsOnce(edit(1 / 3))) && (await attempt([edit(1 / 2)]))

@@ -161,9 +161,9 @@ class Search {
     for (const candidate of candidates.flatMap((each) => this.#formsOf(each))) {
       if (compareSize(candidate, this.#best() ?? this.#original) >= 0) continue
       const tried = this.#triesOf(candidate)
-      if (tried.isRefuted || isBroken(tried) || this.#isCalmerThanRejected(candidate)) continue
+      if (tried.isRefuted || isBroken(tried) || this.#isShorterThanRejected(candidate)) continue
       // As a safety margin, removing all faults is accepted only if the finding also appears in a fault-free run a third as long.
-      if (isCalm(candidate) && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
+      if (isFaultFree(candidate) && !(await this.#showsOnce(scaled(candidate, 1 / 3)))) continue
       const decision = () => (acceptsOneHit && tried.tally.hits > 0 ? 'accepted' : this.#decide(tried.tally))
       while (decision() === 'open' && !isBroken(tried) && (await this.#try(tried)) !== undefined);
       if (decision() !== 'accepted') continue
@@ -177,7 +177,7 @@ class Search {
   /** Runs the fault schedule until the finding appears once, or until it has missed so often that the statistical test rejects it. */
   async #showsOnce(timeline: Timeline): Promise<boolean> {
     if (this.#parts.isExact) return true
-    if (this.#isCalmerThanRejected(timeline)) return false
+    if (this.#isShorterThanRejected(timeline)) return false
     const tried = this.#triesOf(timeline)
     while (tried.tally.hits === 0 && this.#decide(tried.tally) === 'open' && (await this.#try(tried)) !== undefined);
     return tried.tally.hits > 0
@@ -190,13 +190,13 @@ class Search {
   }
 
   /** A fault-free run need not be tried if a longer one with the same settings has already been rejected. */
-  #isCalmerThanRejected(candidate: Timeline): boolean {
+  #isShorterThanRejected(candidate: Timeline): boolean {
     const isLonger = ({ timeline, tally }: Tried) =>
-      isCalm(timeline) &&
+      isFaultFree(timeline) &&
       timeline.timeNs > candidate.timeNs &&
       timeline.settings.join() === candidate.settings.join() &&
       this.#decide(tally) === 'rejected'
-    return isCalm(candidate) && [...this.#tried.values()].some(isLonger)
+    return isFaultFree(candidate) && [...this.#tried.values()].some(isLonger)
   }
 
   /** Runs the best fault schedule without each of its parts in turn, so that all have their counts if the time runs out. */
@@ -330,6 +330,6 @@ function isBroken({ isIncomplete, tally }: Tried): boolean {
   return isIncomplete === true && tally.hits === 0
 }
 
-function isCalm({ faults, lines }: Timeline): boolean {
+function isFaultFree({ faults, lines }: Timeline): boolean {
   return faults.length === 0 && lines === undefined
 }

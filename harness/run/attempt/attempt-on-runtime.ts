@@ -141,7 +141,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
       stops.push(new NotReached(`the closing reads: ${closing.stall?.sentence ?? closing.problem}`, { triesMax: 2 }))
   }
   if (stops.length === 0 && !parts.isConvicted?.()) {
-    const withinMs = watch?.patienceMs(STALLED) ?? spec.recoveryMs ?? RECOVERY_MS
+    const withinMs = watch?.timeoutMs(STALLED) ?? spec.recoveryMs ?? RECOVERY_MS
     yield* runPhase('the replicas', awaitReplicas(parts, conductor, servers, withinMs), stops)
   }
   // Unexecuted steps cause no warning if the attempt stopped early, since it may not have reached them.

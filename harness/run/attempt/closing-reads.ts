@@ -145,7 +145,7 @@ function* awaitCommit(parts: StallParts): Steps<Stall | undefined> {
     yield* cut({})
     yield { do: 'delay', links: {}, ms: 0 }
     watch.beginOutage()
-    yield* commit(members, (watch.skipsProbes ? 1 : 1 - WRITING_SHARE) * watch.patienceMs('no-write-served'))
+    yield* commit(members, (watch.skipsProbes ? 1 : 1 - WRITING_SHARE) * watch.timeoutMs('no-write-served'))
   }
   const problem = yield* problemOf(parts, healAndCommit())
   if (problem === undefined) return undefined

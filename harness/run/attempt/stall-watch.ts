@@ -20,7 +20,7 @@ const SLOW_LOOK_NS = 1e9
 const OVERLOADED_SHARE = 0.05
 /** By default, TCP doubles the pause between its retransmissions up to this limit. So a healed link may stay silent for as long as it was cut. */
 const BACK_OFF_MAX_MS = 120_000
-const PATIENCE_MIN_MS = BACK_OFF_MAX_MS + 5_000
+const TIMEOUT_MIN_MS = BACK_OFF_MAX_MS + 5_000
 /** An outage of this length may be a stall. Once a stall is proved, no wait needs to be longer. */
 const SUSPICIOUS_MS = 15_000
 const READS_ALONE_MS = 5_000
@@ -32,7 +32,7 @@ const NO_NO_OP =
   'Reads often failed until ordeal sent a write. Check that a new leader appends an entry of its own (Raft paper, section 8), ' +
   'and that the client does not report a missing key as an error.'
 const WRITES_FIRST = 'Reads failed until a write succeeded, so later waits began with writes.'
-const PATIENCE_IN_OUTAGES = 3
+const TIMEOUT_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
 export const EVENTS_PER_SECOND_MAX = 5_000
 
@@ -87,7 +87,7 @@ export class StallWatch {
     const { system, isConvicted } = this.#attempt
     if (!this.hasServed || this.skipsProbes || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
-    return this.#failedWrites.length > 0 || this.outageMs >= Math.min(SUSPICIOUS_MS, this.patienceMs(STALLED))
+    return this.#failedWrites.length > 0 || this.outageMs >= Math.min(SUSPICIOUS_MS, this.timeoutMs(STALLED))
   }
 
   get #failedWrites(): readonly ClientOp[] {
@@ -96,7 +96,7 @@ export class StallWatch {
 
   /** An outage of this length is still normal for the store, to judge by its earlier ones. */
   get #usualMs(): number {
-    return Math.round((PATIENCE_IN_OUTAGES * this.#longestOutageNs) / 1e6)
+    return Math.round((TIMEOUT_IN_OUTAGES * this.#longestOutageNs) / 1e6)
   }
 
   get exited(): readonly string[] {
@@ -113,12 +113,12 @@ export class StallWatch {
   }
 
   /** Unless the user has chosen the time, a store that has been slow to come back gets more. */
-  patienceMs(name: StallName): number {
+  timeoutMs(name: StallName): number {
     const { recoveryMs } = this.#attempt.spec
     const usualMs = this.#usualMs
     const { backOffMaxMs = BACK_OFF_MAX_MS } = this.#runtime.cluster
     const backOffMs = Math.min(backOffMaxMs, Math.max(0, this.#outageFromNs - this.#firstCutNs) / 1e6)
-    const fullMs = recoveryMs === undefined ? Math.max(PATIENCE_MIN_MS, usualMs) : recoveryMs + backOffMs
+    const fullMs = recoveryMs === undefined ? Math.max(TIMEOUT_MIN_MS, usualMs) : recoveryMs + backOffMs
     return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs
   }
 
@@ -127,7 +127,7 @@ export class StallWatch {
    * simulator it waits with reads alone, of a key that nobody wrote, because any other request would change the seed's history.
    */
   readonly patience = (): Pick<ScriptAnswer, 'readMs' | 'commitMs' | 'writtenKey' | 'writesFirst'> => {
-    const wholeMs = this.hasServed ? this.patienceMs(STALLED) : Infinity
+    const wholeMs = this.hasServed ? this.timeoutMs(STALLED) : Infinity
     if (this.isSimulated) return { readMs: this.#attempt.beganUnready ? READS_ALONE_MS : Infinity, commitMs: wholeMs }
     const readMs = Math.min(READS_ALONE_MS, wholeMs / 2)
     const writesFirst = this.#needsWrite || this.#writtenKey === undefined

@@ -13,7 +13,7 @@ import { connectedMajority } from './connected-majority.ts'
 import { signOfStall } from './stall-sign.ts'
 import type { StallWatch } from './stall-watch.ts'
 
-/** The failed wait may have sent only reads, so every node gets writes for at least this share of the patience. */
+/** The failed wait may have sent only reads, so every node gets writes for at least this share of the timeout. */
 export const WRITING_SHARE = 0.25
 /** Each wait writes a value of its own above this one. A value of ten digits is not in a file by chance. */
 const MARKER = 1_592_648_073
@@ -54,7 +54,7 @@ export function* noteStall(parts: StallParts): Steps<readonly NotReached[]> {
   return [new NotReached('ordeal was delaying packets meanwhile, and a write succeeded without that delay')]
 }
 
-/** Sends writes to the majority for the rest of the patience. Returns undefined as soon as one succeeds. */
+/** Sends writes to the majority for the rest of the timeout. Returns undefined as soon as one succeeds. */
 export function* stallOf(parts: StallParts, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
   const { watch, members } = parts
   let stall: Stall | undefined
@@ -81,9 +81,9 @@ function* probe(parts: StallParts, majority: readonly string[], name: StallName)
   const bystanders = nodes.filter((node) => !members.includes(node))
   if (bystanders.length > 0 && majority.length + conductor.verbs.commands.waitingFor('start').length < members.length)
     yield* cut(onlyLinks(nodes, [[...majority, ...bystanders]]))
-  const [beganNs, patienceMs] = [yield* now(), watch.patienceMs(name)]
+  const [beganNs, timeoutMs] = [yield* now(), watch.timeoutMs(name)]
   const write = (id: number | string) => ({ f: 'write', key: `stall-${beganNs}-${id}`, value: marker })
-  const leftMs = Math.max(patienceMs - watch.outageMs, WRITING_SHARE * patienceMs - watch.writingMs(majority))
+  const leftMs = Math.max(timeoutMs - watch.outageMs, WRITING_SHARE * timeoutMs - watch.writingMs(majority))
   const tried = yield* tryInTurn(majority, write, leftMs)
   if (typeof tried !== 'string') return undefined
   const isRepeated = watch.isRepeated(name)

@@ -41,7 +41,7 @@ const FUTILE_NS = 10e9
 export type ClosingParts = {
   /** The user's clients that a run keeps alive. They must show first that they work again. */
   readonly keptClients?: ObserverOfClients | undefined
-  /** Returns true if the wait for readiness has already used up the patience. */
+  /** Returns true if the wait for readiness has already used up the recovery time. */
   readonly isNotReady: () => boolean
   readonly isSimulated?: boolean
   /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
@@ -52,7 +52,7 @@ export type ClosingParts = {
 }
 
 export class ClosingPhase {
-  readonly patienceNs: number
+  readonly recoveryNs: number
   readonly hasUsersWorkload: boolean
   readonly epilogue: Epilogue | undefined
   readonly #subject: Subject
@@ -76,7 +76,7 @@ export class ClosingPhase {
 
   constructor(subject: Subject, nodes: readonly string[], parts: ClosingParts) {
     const { scenario, workload, system } = subject
-    this.patienceNs = (scenario.recoveryMs ?? RECOVERY_MS) * 1e6
+    this.recoveryNs = (scenario.recoveryMs ?? RECOVERY_MS) * 1e6
     this.hasUsersWorkload = !isShippedWorkload(workload.name)
     this.#subject = subject
     this.#parts = parts
@@ -91,7 +91,7 @@ export class ClosingPhase {
     const differs = (read: ClientOp) => this.#reads.differs(read)
     this.epilogue =
       writeTo &&
-      new Epilogue(subject, writeTo, { called: nodes, leaders: parts.leaders, patienceNs: this.patienceNs, differs })
+      new Epilogue(subject, writeTo, { called: nodes, leaders: parts.leaders, recoveryNs: this.recoveryNs, differs })
   }
 
   /** The caller passes every recorded op. */
@@ -127,9 +127,9 @@ export class ClosingPhase {
   /** Says what the phase waits for, for the status line. */
   get awaited(): string | undefined {
     if (this.#stage === 'epilogue') return this.epilogue?.awaited
-    if (this.#stage === 'progressing') return `${this.#progress?.awaited} (up to ${this.patienceNs / 1e9} s)`
+    if (this.#stage === 'progressing') return `${this.#progress?.awaited} (up to ${this.recoveryNs / 1e9} s)`
     if (this.#stage === 'catching up') return 'the replicas to catch up'
-    return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.patienceNs / 1e9} s)` : undefined
+    return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.recoveryNs / 1e9} s)` : undefined
   }
 
   *awaitClients(load: ResumedLoad): Stages {
@@ -147,11 +147,11 @@ export class ClosingPhase {
       return
     }
     this.#stage = 'serving'
-    const patienceNs = this.#parts.isNotReady() ? 0 : this.patienceNs
-    yield* this.#readFirst(finalReads, beganNs + patienceNs / 2)
-    const endNs = yield* this.#rounds(load, finalReads, beganNs + patienceNs)
+    const recoveryNs = this.#parts.isNotReady() ? 0 : this.recoveryNs
+    yield* this.#readFirst(finalReads, beganNs + recoveryNs / 2)
+    const endNs = yield* this.#rounds(load, finalReads, beganNs + recoveryNs)
     const failure = this.#recovery.failure(endNs)
-    const { doubt, notChecked = [] } = yield* this.#awaitProgress(load, patienceNs, failure)
+    const { doubt, notChecked = [] } = yield* this.#awaitProgress(load, recoveryNs, failure)
     this.#failure = doubt ?? failure
     // A degraded system still serves, and a suite may accept it, so it must pass the later steps too.
     if (this.#failure?.code !== 'not-recovered') {
@@ -167,7 +167,7 @@ export class ClosingPhase {
     this.#stage = 'reading'
     const mayBeFutile = this.#parts.isNotReady() && !this.#parts.isSimulated
     const readNs = yield mayBeFutile ? takeWhile(() => !this.#isFutile, finalReads) : finalReads
-    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.patienceNs)
+    if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.recoveryNs)
     return readNs
   }
 
@@ -175,7 +175,7 @@ export class ClosingPhase {
   get #isFutile(): boolean {
     if (this.#failing === undefined) return false
     const { fromNs, toNs } = this.#failing
-    return toNs - fromNs >= FUTILE_NS && toNs - this.#healedNs >= this.patienceNs
+    return toNs - fromNs >= FUTILE_NS && toNs - this.#healedNs >= this.recoveryNs
   }
 
   /** A system that does not serve would only fail again. */
@@ -193,7 +193,7 @@ export class ClosingPhase {
     const { warning } = this.#latencies
     return {
       record: {
-        patienceMs: this.patienceNs / 1e6,
+        patienceMs: this.recoveryNs / 1e6,
         ops: this.#ops,
         ...(this.#served && { served: this.#served }),
         ...(warning && { warning }),
@@ -209,14 +209,14 @@ export class ClosingPhase {
   }
 
   /** A system that has already been found dead is not asked any further. */
-  *#awaitProgress(load: ResumedLoad, patienceNs: number, failure: Doubt | undefined): Stages<ProgressOutcome> {
-    if (this.#progress === undefined || patienceNs === 0 || failure?.code === 'not-recovered') return {}
+  *#awaitProgress(load: ResumedLoad, recoveryNs: number, failure: Doubt | undefined): Stages<ProgressOutcome> {
+    if (this.#progress === undefined || recoveryNs === 0 || failure?.code === 'not-recovered') return {}
     const { isMember, hasMovedClocks } = this.#parts
     const workers = Map.groupBy(this.#called.keys(), (worker) => this.#called[worker] as string)
     for (const node of workers.keys()) if (node !== ANY_NODE && !isMember(node)) workers.delete(node)
     this.#stage = 'progressing'
     const isDegraded = failure !== undefined
-    return yield* this.#progress.wait({ load, patienceNs, workers, isDegraded, hasMovedClocks: hasMovedClocks() })
+    return yield* this.#progress.wait({ load, recoveryNs, workers, isDegraded, hasMovedClocks: hasMovedClocks() })
   }
 
   /** Unlike a shipped workload, a user's may overwrite a lost write. So if its first final reads came too early, they are repeated. */
@@ -245,7 +245,7 @@ export class ClosingPhase {
       toNs = yield clients(load.while((nowNs) => continues(nowNs - fromNs)))
       recovery.round = undefined
       if (recovery.isBack(round >= ROUNDS_NS.length)) return toNs
-      // The system may have come back during this round, so mere failures count only in a round that began after the patience.
+      // The system may have come back during this round, so mere failures count only in a round that began after the recovery time.
       if ((recovery.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
     }
   }

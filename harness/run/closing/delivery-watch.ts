@@ -104,7 +104,7 @@ export class DeliveryWatch implements ProgressWatch {
     const idle = () => members.filter((node) => !this.#of(node).hasDelivered)
     const isDone = () => members.length - idle().length >= demand
     const fromNs = yield sequence()
-    const untilNs = fromNs + parts.patienceNs
+    const untilNs = fromNs + parts.recoveryNs
     if (alone === undefined) yield clients(parts.load.while((nowNs) => !isDone() && nowNs < untilNs))
     else {
       for (const node of members) this.#of(node).inVain = 0
@@ -120,7 +120,7 @@ export class DeliveryWatch implements ProgressWatch {
     const blamed = idle().filter((node) => inVain(node) >= (hasStopped ? 1 : least))
     if (!hasStopped && members.length - blamed.length >= demand)
       return { notChecked: 'Too few requests asked for messages to show that consumers get them as at first.' }
-    const wait = formatDurationMs(parts.patienceNs / 1e6)
+    const wait = formatDurationMs(parts.recoveryNs / 1e6)
     const ofQueue = this.#queue === undefined ? '' : ` of '${this.#queue}'`
     const sentence = `${listed(blamed)} gave consumers no message${ofQueue} in ${wait}, although messages waited`
     return { doubt: because(hasStopped ? 'not-recovered' : 'degraded', sentence, ADVICE) }

@@ -36,7 +36,7 @@ export type EpilogueParts = {
   readonly called: readonly string[]
   /** Without this, no node is made to lead. */
   readonly leaders: LeaderAccess | undefined
-  readonly patienceNs: number
+  readonly recoveryNs: number
   /** Returns true if this read has another answer than the final reads of its key. */
   differs(read: ClientOp): boolean
 }
@@ -105,7 +105,7 @@ export class Epilogue {
 
   *run(finalReads: () => Generator): Stages {
     const { scenario, system } = this.#subject
-    const { called, patienceNs } = this.#parts
+    const { called, recoveryNs } = this.#parts
     this.#hasBegun = true
     if (this.#turns !== undefined && this.#hadFaults) {
       const obstacle = this.#obstacleToTurns
@@ -117,7 +117,7 @@ export class Epilogue {
     const writers = called.slice(0, scenario.concurrency).filter((node) => system?.onlyReads?.(node) !== true)
     const workers = writers.map((node) => called.indexOf(node))
     const uncalled = system?.followsLeader ? [] : called.slice(scenario.concurrency)
-    yield* this.#oldKeys.writeAgain({ workers, uncalled, rate: scenario.rate, patienceNs }, yield sleep(0))
+    yield* this.#oldKeys.writeAgain({ workers, uncalled, rate: scenario.rate, recoveryNs }, yield sleep(0))
   }
 
   get #obstacleToTurns(): string | undefined {
@@ -133,13 +133,13 @@ export class Epilogue {
 
   #turnParts({ nodes, isLeaderInferred, terms }: LeaderAccess): TurnParts {
     const { scenario, system, workload } = this.#subject
-    const { called, patienceNs, differs } = this.#parts
+    const { called, recoveryNs, differs } = this.#parts
     const { readsMayBeOld, asksOnlyDurability } = factsOfRun(this.#subject)
     // A user's checkers never see a turn, so there a replica must at least agree with the final reads in the end.
     const mayLag = (readsMayBeOld ?? asksOnlyDurability) === true || !isShippedWorkload(workload.name)
     const workers = called.slice(0, scenario.concurrency).map((_, worker) => worker)
     return {
-      patienceNs,
+      recoveryNs,
       votersWith: (leader = called[0] as string) => nodesLedBy(nodes, scenario.roles, leader),
       // A client that follows the leader finds it from any worker, and so does one that calls a gateway.
       workersAt: (node) =>

@@ -45,15 +45,15 @@ export class ExpiryWatch implements ProgressWatch {
     this.#hasNewEnded ||= lease.isNew
   }
 
-  /** The workload rests meanwhile, so nobody renews a lease. The patience counts from the end of the longest TTL. */
-  *wait({ workers, patienceNs, isDegraded, hasMovedClocks }: ProgressWait): Stages<ProgressOutcome> {
+  /** The workload rests meanwhile, so nobody renews a lease. The recovery time counts from the end of the longest TTL. */
+  *wait({ workers, recoveryNs, isDegraded, hasMovedClocks }: ProgressWait): Stages<ProgressOutcome> {
     if (isDegraded) this.#hasNewEnded = false
     // A store may note the end of a lease by its wall clock, and then a clock that was ahead rightly makes it last longer.
     const owed = () => [...this.#leases.values()].filter(({ isNew }) => (isNew ? !this.#hasNewEnded : !hasMovedClocks))
     const readers = [...workers.values()].flatMap(([first]) => first ?? [])
     const fromNs = yield sequence()
     const dueNs = fromNs + 1e6 * owed().reduce((most, { ttlMs }) => Math.max(most, ttlMs), 0)
-    for (let turn = 0, nowNs = fromNs; owed().length > 0 && nowNs <= dueNs + patienceNs; turn++) {
+    for (let turn = 0, nowNs = fromNs; owed().length > 0 && nowNs <= dueNs + recoveryNs; turn++) {
       if (turn > 0) yield sleep(RETRY_NS)
       const read = ({ key }: LiveLease, i: number) =>
         single({ worker: readers[(turn + i) % readers.length] ?? 0, f: this.#progress.exists, key, value: null })

@@ -43,7 +43,7 @@ export type TurnParts = {
   isSettled(key: string): boolean
   /** Returns true if a write to this key was acknowledged. A client may report the read of any other key as a failure. */
   isAcknowledged(key: string): boolean
-  readonly patienceNs: number
+  readonly recoveryNs: number
 }
 
 /** What the reads of a turn have shown so far. */
@@ -128,7 +128,7 @@ export class LeaderTurns {
   }
 
   *#untilAnswered(op: OpRequest): Stages<ClientOp | undefined> {
-    const untilNs = (yield single(op)) + Math.min(WITHIN_NS, this.#parts.patienceNs)
+    const untilNs = (yield single(op)) + Math.min(WITHIN_NS, this.#parts.recoveryNs)
     while (this.#answer?.type !== 'ok' && (yield sleep(PAUSE_NS.afterReads)) < untilNs) yield single(op)
     return this.#answer
   }
@@ -152,7 +152,7 @@ export class LeaderTurns {
 
   /** Cuts this side off, and waits until a write succeeds on it while none of the `losers` leads. Otherwise it returns the obstacle. */
   *#commitOn(side: readonly string[], losers: readonly string[]): Stages<string | undefined> {
-    const withinNs = Math.min(WITHIN_NS, this.#parts.patienceNs)
+    const withinNs = Math.min(WITHIN_NS, this.#parts.recoveryNs)
     if (!(yield* this.#asNemesis(this.#cutOff(side)))) return `a cut around ${listed(side)} was not confirmed`
     const callers = losers.length > 0 ? side.slice(0, 1) : side
     const workers = [...new Set(callers.flatMap((node) => this.#parts.workersAt(node)))]
@@ -178,7 +178,7 @@ export class LeaderTurns {
     const reads: TurnReads = { isLate: new Map(), errors: new Map() }
     const waits = () => this.#unreturned(reads) !== undefined || reads.isLate.values().some(Boolean)
     const timeNs = yield mark({ phase: 'final', leader: node })
-    const untilNs = timeNs + this.#parts.patienceNs
+    const untilNs = timeNs + this.#parts.recoveryNs
     // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
     const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
     this.#reads = reads

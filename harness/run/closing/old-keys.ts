@@ -24,7 +24,7 @@ export type OldKeyLimits = {
   readonly uncalled: readonly string[]
   /** The run's operations per second. */
   readonly rate: number
-  readonly patienceNs: number
+  readonly recoveryNs: number
 }
 
 export class OldKeys {
@@ -57,7 +57,7 @@ export class OldKeys {
     }
   }
 
-  /** Writes one key after the other, and ends at the first that no node takes. Each key gets the whole patience. */
+  /** Writes one key after the other, and ends at the first that no node takes. Each key gets the whole recovery time. */
   *writeAgain(limits: OldKeyLimits, beganNs: number): Stages {
     // A function that has never worked is no matter of recovery. The checker `stats` reports it.
     if (!this.#servedFunctions.has(this.#writes.f) || limits.workers.length === 0) return
@@ -65,7 +65,7 @@ export class OldKeys {
     const workers = [...limits.workers]
     let nowNs = beganNs
     for (const [done, key] of keys.entries()) {
-      if (nowNs >= beganNs + limits.patienceNs) {
+      if (nowNs >= beganNs + limits.recoveryNs) {
         this.notChecked.push(`Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`)
         return
       }
@@ -82,7 +82,7 @@ export class OldKeys {
 
   /** A worker whose node refuses moves to the end of `workers`, so that the next key begins with one that serves. */
   *#untilTaken(key: string, workers: number[], limits: OldKeyLimits, beganNs: number): Stages<number> {
-    const { uncalled, rate, patienceNs } = limits
+    const { uncalled, rate, recoveryNs } = limits
     for (let tries = 1, sentNs = beganNs; ; tries++) {
       const { isServed, lastError, nowNs } = yield* this.#writes.send(key, workers[0] as number)
       const isRefusedByAll = !isServed && tries % workers.length === 0
@@ -91,7 +91,7 @@ export class OldKeys {
         this.notChecked.push(`Ordeal cannot tell whether the old key '${key}' is stuck, because ${why}.`)
         return nowNs
       }
-      if (isRefusedByAll && nowNs >= beganNs + patienceNs) {
+      if (isRefusedByAll && nowNs >= beganNs + recoveryNs) {
         const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
         const unasked =
           uncalled.length > 0 ? `, although --concurrency leaves ${listed(uncalled)} without a client` : ''

@@ -9,7 +9,7 @@ export type RunPart = 'beginning' | 'main' | 'between' | 'closing'
 
 export type ProgressWait = {
   readonly load: ResumedLoad
-  readonly patienceNs: number
+  readonly recoveryNs: number
   /** The workers of each node that is still a member. */
   readonly workers: ReadonlyMap<string, readonly number[]>
   /**

@@ -57,13 +57,13 @@ export class ReadWatch {
   }
 
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
-  *complete({ nodes, demand }: RecoveryWatch['readers'], patienceNs: number): Stages {
+  *complete({ nodes, demand }: RecoveryWatch['readers'], recoveryNs: number): Stages {
     let waitedNs = 0
     for (const reading of this.#readings.values()) {
       const isDone = () => reading.answers.size >= Math.min(demand, nodes.length) && groupsOf(reading).length === 1
       if (isDone()) continue
       for (let nowNs = yield this.#ask(reading, nodes), before = ''; !isDone(); ) {
-        if (waitedNs >= patienceNs) {
+        if (waitedNs >= recoveryNs) {
           this.doubt = doubtAbout(reading, nodes, waitedNs)
           return
         }

@@ -23,7 +23,7 @@ export async function awaitAvailable(
   givenMs?: number,
 ): Promise<Standing> {
   const withinMs = givenMs ?? recovery.withinMs
-  const patience = givenMs === undefined ? recovery.patience?.() : undefined
+  const readyTimeout = givenMs === undefined ? recovery.patience?.() : undefined
   const askedNs = nowNs()
   let standing: Standing = { withinMs, askedNs, nowNs: askedNs, stuck: [] }
   // Progress moves the deadline, so the condition has to test it.
@@ -33,7 +33,7 @@ export async function awaitAvailable(
     const crashed = stuck.filter((_, i) => crashes[i])
     standing = { ...standing, nowNs: nowNs(), stuck, ...(crashed.length > 0 && { crashed }) }
     if (stuck.length === 0 || crashed.length > 0) return true
-    const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
+    const isProgressing = ((await readyTimeout?.leftMs()) ?? 0) > 0
     return !isProgressing && standing.nowNs - askedNs >= withinMs * 1e6
   })
   return standing

@@ -28,7 +28,7 @@ export class Overtime {
   readonly #plannedEndNs: () => number
   readonly #spares = new Map<number, NemesisRequest>()
   /** The run gives up if no fault has begun or ended for this long, as when the next one waits for stuck consumers. */
-  readonly #patienceNs: number
+  readonly #timeoutNs: number
   #open: readonly NemesisRequest[]
   #lastActionNs = -Infinity
   #lastFulfilledNs = 0
@@ -56,7 +56,7 @@ export class Overtime {
       healedNs += quietNs + model.durationNs
     }
     const longestNs = this.schedule.reduce((most, { durationNs }) => Math.max(most, durationNs), quietNs)
-    this.#patienceNs = longestNs + Math.max(recoveryMs, RECOVERY_MS) * 1e6
+    this.#timeoutNs = longestNs + Math.max(recoveryMs, RECOVERY_MS) * 1e6
   }
 
   note(op: Op): void {
@@ -83,7 +83,7 @@ export class Overtime {
     const plannedNs = this.#plannedEndNs()
     if (this.#isFinished || (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs)) return plannedNs
     const latestNs = plannedNs + overtimeMs(this.#scenario.timeMs) * 1e6
-    return Math.max(plannedNs, Math.min(latestNs, this.#lastActionNs + this.#patienceNs))
+    return Math.max(plannedNs, Math.min(latestNs, this.#lastActionNs + this.#timeoutNs))
   }
 
   /** The requested faults that have not come yet, such as `kill:all`. */

@@ -89,10 +89,10 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     const { closing, isSimulated } = live
     const isAppendix = isSimulated || closing.hasUsersWorkload
     const readers = isAppendix ? Math.min(concurrency, nodes.length) : concurrency
-    const patient = { patienceNs: closing.patienceNs, isolation: factsOfRun(subject).isolation }
-    const ending = { workload, closing, load: resumed, heal, finalReads: finalReads({ ...patient, readers }) }
+    const context = { patienceNs: closing.recoveryNs, isolation: factsOfRun(subject).isolation }
+    const ending = { workload, closing, load: resumed, heal, finalReads: finalReads({ ...context, readers }) }
     const phases = isAppendix ? closingAsAppendix(ending, finalReads()) : closingBeforeReads(ending)
-    return [...phases, ...epilogueOf(closing, finalReads(patient))]
+    return [...phases, ...epilogueOf(closing, finalReads(context))]
   }
   return {
     phases: [{ phase: 'main', generator: main }, ...lastPhases()],

@@ -24,7 +24,7 @@ const SLOWEST_NS = 500_000_000
 /** A probe is given up after this long, which limits the number of open clients. */
 const DEADLINE_MS = 1_000
 /** One in this many rounds waits for the run's whole deadline, or a slow store would seem to be down. A prime lets the nodes take turns. */
-const PATIENT_ONE_IN = 11
+const UNLIMITED_ONE_IN = 11
 
 /** The state of one of the workload's probes, such as the write to one topic. */
 type Target = OutageScope & {
@@ -126,7 +126,7 @@ export class Prober implements Probing {
       const { retirement } = this.#rules
       const request = retirement ? { ...probe, key: successorAt(probe.key as string, nowNs, retirement) } : probe
       const startMs = Math.ceil((this.#conditions.clientStartNs ?? 0) / 1e6)
-      const mostMs = target.rounds % PATIENT_ONE_IN === 0 ? Infinity : DEADLINE_MS
+      const mostMs = target.rounds % UNLIMITED_ONE_IN === 0 ? Infinity : DEADLINE_MS
       return { node, request, deadlineMs: Math.min(mostMs, this.#subject.scenario.deadlineMs) + startMs }
     })
   }

@@ -14,7 +14,7 @@ const PAUSE_MS = 50
 /** A node whose thread was held may act on outdated beliefs for only a few milliseconds, so it is asked without a pause for this long. */
 const CLOSE_NS = 500e6
 /** A frugal watch asks only this often, once no fault has begun and no answer has changed for `afterNs`. */
-const CALM = { afterNs: 2e9, everyNs: 300e6 }
+const STABLE = { afterNs: 2e9, everyNs: 300e6 }
 const NO_SPAN = -1
 const QUOTED = { roles: 6, characters: 40 }
 const CALL = { request: { f: STATUS, value: null }, deadlineMs: 2_000, client: ANY_CLIENT }
@@ -116,7 +116,7 @@ class TermWatch implements RunObserver {
 
   #isDue(askedNs: number): boolean {
     const nowNs = this.#nowNs()
-    return this.#manner === 'steady' || nowNs < this.#changedNs + CALM.afterNs || nowNs >= askedNs + CALM.everyNs
+    return this.#manner === 'steady' || nowNs < this.#changedNs + STABLE.afterNs || nowNs >= askedNs + STABLE.everyNs
   }
 
   /** Returns true if this answer may show a state that a held thread has changed only in part. */

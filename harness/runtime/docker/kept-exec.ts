@@ -91,7 +91,7 @@ export class KeptExec {
     const forget = () => {
       this.#session = undefined
     }
-    return this.#openPatiently().then(
+    return this.#openWithRetries().then(
       (stream) => new ExecSession(stream, forget),
       (error: unknown) => {
         forget()
@@ -100,7 +100,7 @@ export class KeptExec {
     )
   }
 
-  async #openPatiently(): Promise<Duplex> {
+  async #openWithRetries(): Promise<Duplex> {
     const streams = { AttachStdin: true, AttachStdout: true, AttachStderr: true }
     let failure: unknown
     const stream = await until(DURING_RESTART, async () => {

@@ -6,7 +6,7 @@ import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError, withHint } from '../../core/errors.ts'
-import { awaitReady, patienceWith, type ReadinessOptions, type ReadinessQuestions } from '../readiness.ts'
+import { awaitReady, type ReadinessOptions, type ReadinessQuestions, readyTimeoutWith } from '../readiness.ts'
 import { statusOf } from './engine/engine-errors.ts'
 import { limitsThatEnded } from './limit-watch.ts'
 import { lastLogLines } from './logs/container-logs.ts'
@@ -48,7 +48,7 @@ export async function awaitStart(
 export function withSignsOfRecovery(cluster: AsyncCluster, nodes: readonly Server[]): AsyncCluster {
   const { recovery } = cluster
   const lastLines = ({ name }: NodeAddress) => lastLogLines(nodeNamed(nodes, name).server, LOG_LINES)
-  const patience = (deadlineMs: number) => patienceWith(nodes, { lastLines }, { deadlineMs })
+  const readyTimeout = (deadlineMs: number) => readyTimeoutWith(nodes, { lastLines }, { deadlineMs })
   return {
     ...cluster,
     // A container that is being replaced cannot be inspected.
@@ -56,7 +56,7 @@ export function withSignsOfRecovery(cluster: AsyncCluster, nodes: readonly Serve
       nodeNamed(nodes, name)
         .server.inspect()
         .then(hasCrashed, () => false),
-    ...(recovery && { recovery: { ...recovery, patience: () => patience(recovery.withinMs) } }),
+    ...(recovery && { recovery: { ...recovery, patience: () => readyTimeout(recovery.withinMs) } }),
   }
 }
 

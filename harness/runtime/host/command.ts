@@ -9,8 +9,8 @@ import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { within } from '../../contracts/within.ts'
-import { keep } from './keeper.ts'
 import { endTree, haveEnded, killTreeNow } from './process-tree.ts'
+import { keep } from './watchdog.ts'
 
 export type CommandOptions = {
   /** The time limit. Without it, the command may take any time. */

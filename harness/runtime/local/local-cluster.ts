@@ -12,10 +12,10 @@ import { LOOPBACK } from '../../core/server-address.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { systemQuestions } from '../docker/system-questions.ts'
 import { UndoList, undoLater } from '../host/cleanup.ts'
-import { keep } from '../host/keeper.ts'
 import { GRACE_MS, killMarked, markOf } from '../host/process-tree.ts'
 import { makeTemporaryFolder } from '../host/temporary-folders.ts'
 import { missingTools } from '../host/tools.ts'
+import { keep } from '../host/watchdog.ts'
 import { askOnce, awaitReady, type ReadinessQuestions, withSetup } from '../readiness.ts'
 import { getPrograms } from './get-programs.ts'
 import { LocalServer, type OnProcess } from './local-server.ts'
@@ -51,7 +51,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     return made.undoAll()
   })
   try {
-    const { folder, onProcess } = await startKeeper(made)
+    const { folder, onProcess } = await watchedFolder(made)
     const nodes: LocalNode[] = []
     for (const [i, name] of nodeNames(options.nodes).entries()) {
       const { port, release } = await reservePorts()
@@ -121,8 +121,10 @@ function requirePlatform(name: string, version: string): void {
     })
 }
 
-/** Makes a folder for the nodes. If ordeal is killed, the keeper removes it, and ends the servers that `onProcess` has reported. */
-export async function startKeeper(made: UndoList): Promise<{ readonly folder: string; readonly onProcess: OnProcess }> {
+/** Makes a folder for the nodes. If ordeal is killed, the watchdog removes it, and ends the servers that `onProcess` has reported. */
+export async function watchedFolder(
+  made: UndoList,
+): Promise<{ readonly folder: string; readonly onProcess: OnProcess }> {
   const folder = await makeTemporaryFolder('nodes')
   const releaseFolder = keep({ folder, mark: markOf(folder) })
   made.add(async () => {

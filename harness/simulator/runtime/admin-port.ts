@@ -20,7 +20,7 @@ export type Operator = {
   readonly after: (delayUs: number, act: () => void) => void
 }
 
-const PATIENCE_US = 200_000
+const TIMEOUT_US = 200_000
 
 export class AdminPort {
   readonly #nodes: readonly string[]
@@ -73,7 +73,7 @@ export class AdminPort {
     if (this.#wanted !== wanted) return false
     const answer = this.#operator.askLeader({ f: 'members', value: wanted.nodes })
     if (answer?.type === 'ok' && answer.value === 'unchanged') this.#wanted = undefined
-    else this.#operator.after(PATIENCE_US, () => this.#askForMembers(wanted))
+    else this.#operator.after(TIMEOUT_US, () => this.#askForMembers(wanted))
     return answer?.type === 'ok'
   }
 }

@@ -36,7 +36,7 @@ const LAST_KEY = 0
 const FIRST_VALUE = 1_000_000_000
 const TRIES = 10
 const PAUSE_NS = 500_000_000
-const PATIENCE_NS = STUCK_NS + 5e9
+const TIMEOUT_NS = STUCK_NS + 5e9
 
 /** `unused` is the next unused value. `end` is the offset of the record that marks the end, if no write has followed it. */
 type Known = { readonly unused: number; readonly end?: number | undefined }
@@ -99,7 +99,7 @@ function lastWrites(context: WorkloadContext, unused: number): readonly Generato
 function reading(state: Reading): Generator {
   return {
     next({ timeNs, free: [worker] }) {
-      const { untilNs = timeNs + PATIENCE_NS, notBeforeNs = 0, reader } = state
+      const { untilNs = timeNs + TIMEOUT_NS, notBeforeNs = 0, reader } = state
       if (reader !== undefined || worker === undefined) return pending(this, undefined)
       if (timeNs > untilNs) return DONE
       if (timeNs < notBeforeNs) return pending(this, notBeforeNs)

@@ -16,7 +16,7 @@ const PAUSE_NS = 500e6
 /** The longer pause between rounds of reads while the run only waits for a redelivery timer. Each read returns a whole list. */
 const WATCH_PAUSE_NS = 2e9
 /** How long the final phase retries rejected adds. It gives up if the reads stay unchanged this much longer than the allowed wait. */
-const PATIENCE_NS = 60e9
+const TIMEOUT_NS = 60e9
 /** If the reads keep changing, the final phase gives up after this long plus `quietMs` and the user's limit `withinMs`. */
 const LONGEST_NS = 600e9
 
@@ -97,7 +97,7 @@ function waiting(wait: EffectsWait, progress: Progress): Generator {
       const isIdle = isSettled(wait.rules, after) || hasTimedOut(wait.rules, after, event.timeNs)
       if (isIdle && round.beginsNs >= after.watchUntilNs) return waiting(wait, after)
       const nextNs = event.timeNs + (isIdle ? WATCH_PAUSE_NS : PAUSE_NS)
-      const probes = event.timeNs < after.startNs + PATIENCE_NS ? after.probes : []
+      const probes = event.timeNs < after.startNs + TIMEOUT_NS ? after.probes : []
       return waiting(wait, { ...after, probes, round: roundOf(wait, probes, nextNs) })
     },
   }
@@ -141,5 +141,5 @@ function isSettled({ each, quietMs, withinMs }: EffectRules, progress: Progress)
 
 function hasTimedOut(rules: EffectRules, { round, startNs, changedNs }: Progress, nowNs: number): boolean {
   const allowedNs = (rules.quietMs + (rules.withinMs ?? 0)) * 1e6
-  return round.beginsNs - changedNs >= allowedNs + PATIENCE_NS || nowNs - startNs >= allowedNs + LONGEST_NS
+  return round.beginsNs - changedNs >= allowedNs + TIMEOUT_NS || nowNs - startNs >= allowedNs + LONGEST_NS
 }

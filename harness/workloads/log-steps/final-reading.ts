@@ -11,7 +11,7 @@ import { pending } from '../../generator/steps.ts'
 import { type Ends, endsOf, polledIn, sentIn } from './answers.ts'
 
 /** An open transaction holds consumers back until its coordinator aborts it, for which this leaves ample time. */
-const PATIENCE_NS = 40_000_000_000
+const TIMEOUT_NS = 40_000_000_000
 const PAUSE_NS = 100_000_000
 
 /**
@@ -54,7 +54,7 @@ function reading(state: Reading): Generator {
   return {
     next({ timeNs, free: [worker] }) {
       const isRead = hasPolled && Object.entries(goal).every(([log, end]) => (reached[log] ?? 0) >= end)
-      if (isRead || timeNs > progressNs + PATIENCE_NS) return DONE
+      if (isRead || timeNs > progressNs + TIMEOUT_NS) return DONE
       if (timeNs < notBeforeNs) return pending(this, notBeforeNs)
       if (worker === undefined) return pending(this, undefined)
       const value = { crash: null, txn: FENCE.value, 'assign-from-beginning': logs, poll: [['poll']] }[f]

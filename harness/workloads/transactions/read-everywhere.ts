@@ -1,6 +1,6 @@
 /**
  * The final reads of transactions: every written key is read through every node that serves, unless that node has already shown the
- * key's commits since the last heal. A node that lacks a commit is asked again, ever more rarely, until the patience is over.
+ * key's commits since the last heal. A node that lacks a commit is asked again, ever more rarely, until the recovery time is over.
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
@@ -12,7 +12,7 @@ import { earliest, pending } from '../../generator/steps.ts'
 
 const FIRST_PAUSE_NS = 20_000_000
 const LONGEST_PAUSE_NS = 2_000_000_000
-/** After this many failures in a row, nobody waits for a node, unless it serves and the patience lasts. */
+/** After this many failures in a row, nobody waits for a node, unless it serves and the recovery time lasts. */
 const FAILURES_MAX = 5
 
 type Statements = readonly Statement[]

@@ -7,7 +7,7 @@ import { listed } from '../../../harness/core/listed.ts'
 import type { FactName } from './facts.ts'
 import { type BareMajority, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, search } from './markers.ts'
-import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 /** This delay stretches the time from an election to the new leader's first commit. Elections of 150 ms still tolerate it. */
 const DELAY_MS = 30
@@ -153,7 +153,7 @@ function* earliestRead(store: Store, among: NodeNames): Step<number> {
   const open = new Map<number, string>()
   const beganNs = yield* steps.now()
   const { readMs = Infinity, commitMs = Infinity } = yield { do: 'patience' }
-  const limitMs = Math.min(PATIENCE_MS, readMs + commitMs)
+  const limitMs = Math.min(STEP_TIMEOUT_MS, readMs + commitMs)
   let writeAtMs = readMs
   for (let waitedMs = 0; waitedMs < limitMs; waitedMs = ((yield* steps.now()) - beganNs) / 1e6) {
     // A leader without a no-op serves no read until a client writes. Reads still come first, since a write would hide a stale one.

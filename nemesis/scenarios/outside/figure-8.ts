@@ -10,7 +10,7 @@ import * as steps from '../../../harness/contracts/steps.ts'
 import { cutAndSend, lead, likelyLeader, opening } from './leader.ts'
 import { NEW, OLD, search, TAIL } from './markers.ts'
 import { electionTimeout, growTail, holds, outOfReach, succeeds } from './races.ts'
-import { msSince, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { msSince, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 /** A no-op travels apart from the write only if the tail between them is longer than one message. */
 const TAIL_ENTRIES = 140
@@ -38,7 +38,11 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   if (isDelayed) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
   // A simulated seed keeps its longer wait.
   const isReallyDelayed = isDelayed && !store.abilities?.isSimulated
-  const { leader: old } = yield* opening(store, guess, isReallyDelayed ? delayedPatienceMs(timeoutMs) : PATIENCE_MS)
+  const { leader: old } = yield* opening(
+    store,
+    guess,
+    isReallyDelayed ? delayedStepTimeoutMs(timeoutMs) : STEP_TIMEOUT_MS,
+  )
   const setup = { old, rival, voter, delayMs }
   const isForwarding = yield* succeeds(rival, read(), ANSWER_MS)
   const written = yield* strandWrite(store, setup, hasBacklog)
@@ -65,8 +69,8 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
 }
 
 /** A store whose requests time out sooner than the delay never commits under it, so a long wait would be in vain. */
-function delayedPatienceMs(electionTimeoutMs: number): number {
-  return Math.min(PATIENCE_MS, Math.max(DELAYED_MS_MIN, DELAYED_TIMEOUTS * electionTimeoutMs))
+function delayedStepTimeoutMs(electionTimeoutMs: number): number {
+  return Math.min(STEP_TIMEOUT_MS, Math.max(DELAYED_MS_MIN, DELAYED_TIMEOUTS * electionTimeoutMs))
 }
 
 function* strandWrite(store: Store, { old, rival, delayMs }: Setup, hasBacklog: boolean): Step<number> {
@@ -76,7 +80,7 @@ function* strandWrite(store: Store, { old, rival, delayMs }: Setup, hasBacklog: 
     yield* steps.sleep(4 * delayMs)
     yield* store.put(old, write(END_OF_BACKLOG, 'end-of-backlog'))
   }
-  const [written = 0] = yield* cutAndSend(store, [], [{ node: old, request: write(NEW), deadlineMs: PATIENCE_MS }])
+  const [written = 0] = yield* cutAndSend(store, [], [{ node: old, request: write(NEW), deadlineMs: STEP_TIMEOUT_MS }])
   store.note('write', written, false)
   yield* steps.sleep(50)
   if (hasBacklog) yield* growTail(store, old, TAIL_ENTRIES, TAIL)

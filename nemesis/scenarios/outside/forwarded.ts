@@ -12,7 +12,7 @@ import { listed } from '../../../harness/core/listed.ts'
 import { opening } from './leader.ts'
 import { LATER, NEW } from './markers.ts'
 import { outOfReach, succeeds } from './races.ts'
-import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 /** The write needs about this long to reach the leader's kernel. The pause must end before a follower campaigns. */
 const FORWARDING_MS = 40
@@ -52,5 +52,5 @@ export function* lostAnswer(store: Store): Step<void> {
 
 /** A stale read would look like a value that has returned, so this reads at a node that shows a newer commit. */
 function* readAfterCommit(among: NodeNames): Step<Served> {
-  return yield* steps.firstToServe([yield* visibleCommit(among, PATIENCE_MS)], read(), ANSWER_MS)
+  return yield* steps.firstToServe([yield* visibleCommit(among, STEP_TIMEOUT_MS)], read(), ANSWER_MS)
 }

@@ -9,7 +9,7 @@ import { EnvironmentError, UsageError } from '../../../harness/core/errors.ts'
 import { holdersOf } from '../../../harness/core/found-value.ts'
 import { listed } from '../../../harness/core/listed.ts'
 import { JOINED } from './markers.ts'
-import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { msSince, type NodeNames, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 const JOINING_MS = 15_000
 /** If the files do not show the write, reads must. A follower may refuse them all, so that wait is short. */
@@ -21,7 +21,7 @@ const KEY = 'joined'
 /** Waits until a write has reached every member. Throws NOT_JOINED or CLIENT_DOES_NOT_WORK. */
 export function* awaitMembers(store: Store): Step<void> {
   const writers = [yield* store.commit(store.members), ...store.members]
-  const { node } = yield* steps.firstToServe(writers, write(JOINED, KEY), PATIENCE_MS)
+  const { node } = yield* steps.firstToServe(writers, write(JOINED, KEY), STEP_TIMEOUT_MS)
   const isBlind = (yield* inFiles(store)).length === 0
   const holders = yield* isBlind ? soleHolders(store, inReads, READING_MS) : soleHolders(store, inFiles, JOINING_MS)
   yield* readBack(store, node)
@@ -84,7 +84,7 @@ function* readBack(store: Store, writer: string): Step<void> {
       if (type === 'ok' && (mayLag || steps.plainValue(value) === JOINED)) return
     }
     // A new leader may have been elected, which serves no read until a client writes.
-    if (refusal !== undefined) yield* steps.firstToServe(store.members, store.filler, PATIENCE_MS)
+    if (refusal !== undefined) yield* steps.firstToServe(store.members, store.filler, STEP_TIMEOUT_MS)
   }
   const within = `for ${JOINING_MS / 1000} s`
   const reads =

@@ -4,7 +4,7 @@ import type { Step } from '../../../harness/contracts/steps.ts'
 import * as steps from '../../../harness/contracts/steps.ts'
 import { listed } from '../../../harness/core/listed.ts'
 import { DECOY, OLD } from './markers.ts'
-import { type NodeNames, PATIENCE_MS, type Store, write } from './store.ts'
+import { type NodeNames, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 const GUESSES = 15
 const GUESS_PAUSE_MS = 200
@@ -22,8 +22,8 @@ export function noLeader(evidence: string, isHopeless = true): NotReached {
 }
 
 /** The first steps of a black-box scenario: confirm the leader, and commit the baseline value `OLD`. */
-export function* opening(store: Store, guess?: string, patienceMs: number = PATIENCE_MS): Step<BareMajority> {
-  const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)), [], patienceMs)
+export function* opening(store: Store, guess?: string, timeoutMs: number = STEP_TIMEOUT_MS): Step<BareMajority> {
+  const roles = yield* lead(store, guess ?? (yield* likelyLeader(store)), [], timeoutMs)
   const { leader, followers, others } = roles
   store.tell.role('L', leader)
   store.note('leader-confirmed', yield* store.put(leader, write(OLD)))
@@ -38,11 +38,11 @@ export function* lead(
   store: Store,
   leader: string,
   first: NodeNames = [],
-  patienceMs: number = PATIENCE_MS,
+  timeoutMs: number = STEP_TIMEOUT_MS,
 ): Step<BareMajority> {
   const members = [...new Set([...first, ...store.members])]
   for (let elections = 0; elections < ELECTIONS_MAX; elections++) {
-    const { followers, links } = yield* steps.elect(leader, members, patienceMs)
+    const { followers, links } = yield* steps.elect(leader, members, timeoutMs)
     // A follower may catch up and take over. Retry if the store names one as leader, but not on a mere guess from network traffic.
     const { leader: named = leader, isInferred } = yield* steps.knownLeader()
     if (named !== leader && isInferred !== true && followers.includes(named)) continue

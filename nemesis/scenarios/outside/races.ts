@@ -7,7 +7,7 @@ import { holdersOf } from '../../../harness/core/found-value.ts'
 import { ELECTION_MS } from '../../../harness/core/results/script-record.ts'
 import type { FactName } from './facts.ts'
 import { likelyLeader } from './leader.ts'
-import { msSince, type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { msSince, type NodeNames, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 const SAMPLES_MAX = 4
 /** Another election is measured only while those so far took less than this. */
@@ -63,7 +63,7 @@ function* measureTimeout(store: Store): Step<number> {
     ) {
       yield* steps.sleep(POLL_MS / 4)
       waitedMs = yield* msSince(pausedNs)
-      if (waitedMs > Math.min(PATIENCE_MS, readMs + commitMs))
+      if (waitedMs > Math.min(STEP_TIMEOUT_MS, readMs + commitMs))
         throw outOfReach(`no node took over from the paused leader ${leader}`)
     }
     // A leader without a no-op may have been waiting for the first write, so the next election is timed with writes alone.

@@ -9,7 +9,7 @@ import { listed } from '../../../harness/core/listed.ts'
 import { opening } from './leader.ts'
 import { NEW } from './markers.ts'
 import { electionTimeout, holds } from './races.ts'
-import { msSince, PATIENCE_MS, type Store, write } from './store.ts'
+import { msSince, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 const SENDING_MS = 100
 /** An isolated follower has campaigned after this many of the shortest election timeouts. */
@@ -21,7 +21,7 @@ export function* leaderStepsDown(store: Store): Step<void> {
   const { leader, followers, others } = yield* opening(store)
   const follower = followers[0] as string
   const [written = 0] = yield* steps.cutAndBegin({ ...steps.onlyLinks(store.members, []), [follower]: others }, [
-    { node: leader, request: write(NEW), deadlineMs: PATIENCE_MS, client: ANY_CLIENT },
+    { node: leader, request: write(NEW), deadlineMs: STEP_TIMEOUT_MS, client: ANY_CLIENT },
   ])
   store.note('write', written, false)
   yield* steps.sleep(SENDING_MS)

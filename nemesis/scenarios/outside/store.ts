@@ -11,7 +11,7 @@ import type { Holding, NodeBadge } from '../../../harness/core/sequence.ts'
 import type { FactName } from './facts.ts'
 
 /** How long to wait for the cluster. It allows for several split votes with an election timeout of 10 s. */
-export const PATIENCE_MS = 90_000
+export const STEP_TIMEOUT_MS = 90_000
 /** A client program handles one request at a time, so each concurrent request needs a process of its own. */
 const AT_ONCE = 10
 const FILL_EVERY_MS = 2
@@ -136,8 +136,8 @@ export class Store {
 
   /** Returns a node that has just acknowledged a write or, if reads are weak, whose reads show it. */
   *commit(among: NodeNames): Step<string> {
-    if (this.abilities?.hasWeakReads) return yield* visibleCommit(among, PATIENCE_MS)
-    return (yield* steps.commit(among, PATIENCE_MS)).node
+    if (this.abilities?.hasWeakReads) return yield* visibleCommit(among, STEP_TIMEOUT_MS)
+    return (yield* steps.commit(among, STEP_TIMEOUT_MS)).node
   }
 
   /** Sends the request only once, since a second copy could take effect at any later time. Throws NotReached unless it succeeds. */
@@ -151,7 +151,7 @@ export class Store {
   /** Reads a register, records the read as evidence for the named check, and returns the value. */
   *get(fact: FactName, among: NodeNames, key?: string): Step<Json> {
     const readers = this.abilities?.hasWeakReads ? [...new Set([yield* this.commit(among), ...among])] : among
-    const { operation, completion }: Served = yield* steps.firstToServe(readers, read(key), PATIENCE_MS)
+    const { operation, completion }: Served = yield* steps.firstToServe(readers, read(key), STEP_TIMEOUT_MS)
     this.note(fact, operation)
     return steps.plainValue(completion.value)
   }
@@ -175,7 +175,7 @@ export class Store {
     const [beganNs, open] = [yield* steps.now(), [] as number[]]
     const wantsMore = () => done + open.length < entries || tookMs < ms
     while (wantsMore() || open.length > 0) {
-      if (tookMs > ms + PATIENCE_MS)
+      if (tookMs > ms + STEP_TIMEOUT_MS)
         throw new NotReached(`only ${done} of ${entries} writes succeeded${lastError}`, { triesMax: 2 })
       if (wantsMore() && open.length < this.#writers) {
         open.push(yield* steps.begin(node, request(), ANSWER_MS, ANY_CLIENT))

@@ -6,7 +6,7 @@ import { holdersOf } from '../../../harness/core/found-value.ts'
 import { listed } from '../../../harness/core/listed.ts'
 import { type BareMajority, cutAndSend, lead, likelyLeader, noLeader, opening } from './leader.ts'
 import { DECOY, NEW, OLD, search } from './markers.ts'
-import { type NodeNames, PATIENCE_MS, read, type Store, write } from './store.ts'
+import { type NodeNames, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 /** Most isolated leaders fail a write within this time. That error is awaited, since a client may wrongly report it as a definite failure. */
 const GIVE_UP_MS = 3_000
@@ -32,7 +32,7 @@ function* strand(store: Store, { leader, followers }: BareMajority, how: Strandi
     store,
     [minority],
     [
-      { node: leader, request: write(NEW), deadlineMs: how.isAwaited ? PATIENCE_MS : GIVE_UP_MS },
+      { node: leader, request: write(NEW), deadlineMs: how.isAwaited ? STEP_TIMEOUT_MS : GIVE_UP_MS },
       // This write detects a leaderless store, which promises no rollback: only there would an isolated follower store it.
       { node: follower, request: write(DECOY, 'decoy'), deadlineMs: PROBE_MS },
     ],

@@ -36,13 +36,13 @@ function* assignRoles(context: ScriptContext): Step<Minority> {
 
 /**
  * Uses message rules to withhold the entry from three nodes. Heartbeats still flow, so the leader keeps its role and
- * serves reads. `patience` selects whether the server or the client gives up on the write first.
+ * serves reads. `givesUpFirst` selects whether the server or the client gives up on the write first.
  */
-export function* minorityWrite(context: ScriptContext, patience: 'server' | 'client'): Step<Minority> {
+export function* minorityWrite(context: ScriptContext, givesUpFirst: 'server' | 'client'): Step<Minority> {
   const minority = yield* assignRoles(context)
   const { leader } = minority
   yield* rules(keptFromRest(minority))
-  yield* refusedWrite(context, leader, patience === 'server' ? SERVER_ANSWERS_MS : CLIENT_DEADLINE_MS)
+  yield* refusedWrite(context, leader, givesUpFirst === 'server' ? SERVER_ANSWERS_MS : CLIENT_DEADLINE_MS)
   yield* localReads(context, rolesOf(minority), 'local-before')
   const { operation } = yield* succeed(leader, READ, 5_000)
   context.tell.operation('read-before', operation)

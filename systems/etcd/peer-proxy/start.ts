@@ -39,8 +39,8 @@ async function listenBehind(
   { nodes }: PeerProxyLayout,
 ): Promise<readonly string[]> {
   const text = ({ host, port }: ServerAddress) => `${host}:${port}`
-  const entrances = await Promise.all(nodes.map(({ address }) => tunnel.entrance(serverAt(address, PEER_PORT))))
-  const ports = await child.ask({ do: 'listen-by-sender', nodes, targets: entrances.map(text) })
+  const proxies = await Promise.all(nodes.map(({ address }) => tunnel.entrance(serverAt(address, PEER_PORT))))
+  const ports = await child.ask({ do: 'listen-by-sender', nodes, targets: proxies.map(text) })
   const exposed = await Promise.all(
     (ports as readonly { [sender: string]: number }[]).map((each) => tunnel.expose(each)),
   )

@@ -15,7 +15,7 @@ const REMEMBERED = 1 << 16
 /** Throws UsageError ATTACH if the brokers use TLS. */
 export function advertising(
   servers: readonly ServerAddress[],
-  entrances: readonly ServerAddress[],
+  proxies: readonly ServerAddress[],
 ): () => AddressTranslator {
   const near = new Map<string, ServerAddress | undefined>()
   for (const [i, { host, port }] of servers.entries()) {
@@ -28,8 +28,8 @@ export function advertising(
           hint: 'With --port, choose a listener without TLS.',
         },
       )
-    near.set(`${host}:${port}`, entrances[i])
-    for (const [name, id] of access?.advertised ?? []) if (id === access?.id) near.set(name, entrances[i])
+    near.set(`${host}:${port}`, proxies[i])
+    for (const [name, id] of access?.advertised ?? []) if (id === access?.id) near.set(name, proxies[i])
   }
   return () => translator((broker) => near.get(`${broker.host}:${broker.port}`) ?? broker)
 }

@@ -1,5 +1,5 @@
 /**
- * Tests what happens to the user's containers when ordeal is killed during faults, both with and without the keeper
+ * Tests what happens to the user's containers when ordeal is killed during faults, both with and without the watchdog
  * process that restores them.
  */
 import { spawn } from 'node:child_process'
@@ -59,7 +59,7 @@ describeWithEngine('the user’s containers, after ordeal is killed during fault
     for (const name of [first, second]) expect(Math.abs(await users.secondsAhead(name))).toBeLessThan(60)
   })
 
-  it('get true time at once, and lose their packet rules when the dead run is cleaned up, if the keeper process was killed too', async () => {
+  it('get true time at once, and lose their packet rules when the dead run is cleaned up, if the watchdog process was killed too', async () => {
     const { users, before, child } = await harmedContainers()
     const [first = ''] = users.names
     const { Config } = await users.container(`ordeal-attached-${first}`).inspect()

@@ -70,7 +70,7 @@ describeWithEngine('with a real relay', () => {
 
   describe.each([
     ['a client in this process', async (target) => target],
-    ['a client at an entrance', (target) => tunnel.entrance(target)],
+    ['a client at a proxy', (target) => tunnel.entrance(target)],
   ])('%s', (_, addressOf) => {
     it('gets an answer that the server sends after the client’s half-close', async () => {
       const { target } = await serve(async (socket) => socket.end(`got ${await fateOf(socket)}`))
@@ -125,7 +125,7 @@ describeWithEngine('with a real relay', () => {
 
     it.each([
       ['in this process', async (target) => target],
-      ['at an entrance', atEntrance],
+      ['at a proxy', atEntrance],
     ])('passes for a correct client %s, whose refused connection is still a failure', async (_, near) => {
       const server = await RespServer.start()
       const second = await relayOnHost()
@@ -174,19 +174,19 @@ describeWithEngine('with a real relay', () => {
       expect(await fateOf(connect(tunnel.port, '127.0.0.1'))).toBe('[end]')
     })
 
-    it('lets an entrance follow its node, with probes that give the server no connection', async () => {
+    it('lets a proxy follow its node, with probes that give the server no connection', async () => {
       const accepted = []
       const { server, target } = await serve((socket) => accepted.push(socket.end('hi')))
-      const entrance = await tunnel.entrance(target)
-      expect(entrance.host).toBe('127.0.0.1')
+      const proxy = await tunnel.entrance(target)
+      expect(proxy.host).toBe('127.0.0.1')
       for (let probes = 0; probes < 20; probes++) expect(await started.relay.probe(target).failure).toBeUndefined()
-      expect(await fateOf(connect(entrance))).toBe('hi[end]')
+      expect(await fateOf(connect(proxy))).toBe('hi[end]')
       // A probe does get through if the relay is kept from running for 200 ms.
       expect(accepted.length).toBeLessThan(10)
       server.close()
-      await vi.waitFor(async () => expect(await fateOf(connect(entrance))).toBe('[ECONNREFUSED]'), SOON)
+      await vi.waitFor(async () => expect(await fateOf(connect(proxy))).toBe('[ECONNREFUSED]'), SOON)
       await serve((socket) => socket.end('back'), target)
-      await vi.waitFor(async () => expect(await fateOf(connect(entrance))).toBe('back[end]'), SOON)
+      await vi.waitFor(async () => expect(await fateOf(connect(proxy))).toBe('back[end]'), SOON)
     })
 
     it('forwards a connection from the nodes’ side to the port of its sender, and resets other senders', async () => {

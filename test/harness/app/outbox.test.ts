@@ -44,7 +44,7 @@ async function ended({ lateMs, quiet = 'auto', breaks = false, places = [], vani
   await sleep(1_000)
   feed.rate = 0
   const broker = { backlog: async () => 0, leftovers: async () => places }
-  const rest = { signal: app.signal, start: { consumers: 1, timeMs: 0 }, patienceMs: 5_000, ignoredSettings: [] }
+  const rest = { signal: app.signal, start: { consumers: 1, timeMs: 0 }, recoveryMs: 5_000, ignoredSettings: [] }
   const service = { app, feed, inputs, broker, ...rest }
   const leftovers = await endService(service, 0, true)
   const halves = halvesOf(feed.ledger, 0, leftovers, true).map(({ name }) => name)

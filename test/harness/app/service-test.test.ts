@@ -2,10 +2,10 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { App } from '../../../harness/app/app.ts'
 import { BrokerInputs } from '../../../harness/app/broker-inputs.ts'
-import { runCalmPhase, tryWithoutFaults } from '../../../harness/app/calm-phase.ts'
 import { conclusionOf } from '../../../harness/app/conclusion.ts'
 import { DatabaseReader } from '../../../harness/app/database.ts'
 import { endService } from '../../../harness/app/ending.ts'
+import { runFaultFreePhase, tryWithoutFaults } from '../../../harness/app/fault-free-phase.ts'
 import { Feed } from '../../../harness/app/feed.ts'
 import { Gate } from '../../../harness/app/gate.ts'
 import { IDS } from '../../../harness/app/ids.ts'
@@ -56,13 +56,13 @@ function fed({ accepts = true, partitions = 1, handles = (_) => false, isAtEnd =
     feed,
     signal: app.signal,
     start: { consumers: 0, timeMs: 0 },
-    patienceMs: PATIENCE_MS,
+    recoveryMs: PATIENCE_MS,
     ignoredSettings: [],
   }
 }
 
 it.each([false, true])(
-  'doubts a calm phase without an accepted input (duplicates forbidden: %s)',
+  'doubts a fault-free phase without an accepted input (duplicates forbidden: %s)',
   async (forbidsDuplicates) => {
     skipWaits()
     const { doubt } = await tryWithoutFaults({ ...fed({ accepts: false }), forbidsDuplicates })
@@ -118,10 +118,10 @@ it.each([
 })
 
 describe('a set-up that cannot show a loss', () => {
-  const calm = { inputs: 40, handled: 40, resultsEach: 1 }
+  const faultFree = { inputs: 40, handled: 40, resultsEach: 1 }
   const concluded = (service) =>
     conclusionOf(
-      { service, steps: new StepRunner(service.app), calm, load: { afterId: 0 } },
+      { service, steps: new StepRunner(service.app), faultFree, load: { afterId: 0 } },
       new HistoryBuilder().finish(),
     )
 
@@ -185,7 +185,7 @@ describe('a set-up that cannot show a loss', () => {
     skipWaits()
     const service = fed()
     service.broker.unsupported = () => 'a share group'
-    await expect(runCalmPhase(service, () => {})).rejects.toThrow('reads through a share group')
+    await expect(runFaultFreePhase(service, () => {})).rejects.toThrow('reads through a share group')
   })
 })
 
@@ -257,8 +257,8 @@ it.each([
   const service = fed()
   const steps = new StepRunner(service.app, { victims: 'all' }, {}, async () => recovery)
   await steps.run(['kill-brokers'], { act: async () => isConfirmed, nowNs: () => 0, over: service.signal })
-  const calm = { inputs: 40, handled: 40, resultsEach: 1 }
-  const { causes } = conclusionOf({ service, steps, calm, load: { afterId: 0 } }, new HistoryBuilder().finish())
+  const faultFree = { inputs: 40, handled: 40, resultsEach: 1 }
+  const { causes } = conclusionOf({ service, steps, faultFree, load: { afterId: 0 } }, new HistoryBuilder().finish())
   expect(causes[0].verdict).toBe(codes.length === 0 ? 'valid' : 'unknown')
   expect(causes[0].doubts?.map(({ code }) => code) ?? []).toEqual(codes)
 })

@@ -104,7 +104,7 @@ describe('crash points', () => {
   })
 
   it('are not blamed for an input that was lost before them', async () => {
-    const run = await searched('crash-points:orders:to:db', { calmLoss: 5 })
+    const run = await searched('crash-points:orders:to:db', { faultFreeLoss: 5 })
     expect(run.record.crashPoints).toMatchObject({ points: [{ lost: [] }], outside: { lost: [5] } })
     expect(flat(run)).toContain('why Outside every crash point: 1 lost. ')
   })

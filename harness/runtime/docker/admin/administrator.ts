@@ -17,12 +17,12 @@ import type { Timing } from './servers.ts'
 import { VersionPort } from './version-port.ts'
 
 const RETRY_MS = 200
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 /**
  * The shorter time to wait for a membership change or an upgrade during a kill, pause or partition. That fault may be
  * what blocks it, and cannot be healed while the nemesis waits.
  */
-const DISTURBED_PATIENCE_MS = 6_000
+const DISTURBED_TIMEOUT_MS = 6_000
 
 export type Upgrade = { readonly version: string; readonly image: string }
 
@@ -51,8 +51,8 @@ export class Administrator {
     const { signal } = this.#over
     const servers = new ServerContainers(nodes, serverOf(system, started, upgrade), signal)
     this.#servers = servers
-    const patienceMs = () => (servers.isDisturbed ? DISTURBED_PATIENCE_MS : PATIENCE_MS)
-    const timing: Timing = { patienceMs, retryMs: RETRY_MS, signal }
+    const timeoutMs = () => (servers.isDisturbed ? DISTURBED_TIMEOUT_MS : TIMEOUT_MS)
+    const timing: Timing = { timeoutMs, retryMs: RETRY_MS, signal }
     const direction = { from: layout.version ?? '', to: upgrade?.version ?? '' }
     const members = membership && new MembersPort(cluster.nodes, membership, servers, timing)
     const versions = versioning && new VersionPort(cluster.nodes, direction, versioning, servers, timing)

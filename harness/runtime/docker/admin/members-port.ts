@@ -92,7 +92,7 @@ export class MembersPort {
     const isAbsent = (name: string) => this.#members?.every(({ node }) => node !== name) === true
     const idle = leaving.every(isAbsent) && ({ changedNothing: true } as const)
     this.#wanted = nodes
-    await this.#workFor(leaving.length === 0 ? 0 : this.#timing.patienceMs())
+    await this.#workFor(leaving.length === 0 ? 0 : this.#timing.timeoutMs())
     const members = this.#members?.map(({ node }) => node)
     if (leaving.length === 0) return { holds: this.joining.length === 0, detail: { joining: this.joining }, ...idle }
     const holds = members?.every((node) => nodes.includes(node)) === true

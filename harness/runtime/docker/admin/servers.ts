@@ -28,7 +28,7 @@ export type Timing = {
    * Returns how long the nemesis waits for a membership change or an upgrade to take effect. No other fault begins or
    * ends meanwhile.
    */
-  patienceMs(): number
+  timeoutMs(): number
   /** The delay between retries. */
   readonly retryMs: number
   /** A signal that is aborted when the run is over. */

@@ -111,7 +111,7 @@ export class VersionPort {
 
   async #retry(attempt: () => Promise<void>): Promise<string | undefined> {
     let error: string | undefined
-    await until({ withinMs: this.#timing.patienceMs(), everyMs: this.#timing.retryMs }, async () => {
+    await until({ withinMs: this.#timing.timeoutMs(), everyMs: this.#timing.retryMs }, async () => {
       error = await attempt().then(() => undefined, messageOf)
       return error === undefined || this.#timing.signal.aborted // After a stop, the last error says more than the signal's reason.
     })

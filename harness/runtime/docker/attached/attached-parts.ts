@@ -1,7 +1,7 @@
 /**
  * Creates and removes everything that ordeal adds to a user's running containers: a helper for each container
  * (attached-node.ts), the fault ports, the tracking of restarts (following.ts), and the restoration of the containers
- * at the end (restore.ts) or after ordeal is killed (keeper.ts).
+ * at the end (restore.ts) or after ordeal is killed (watchdog.ts).
  */
 import type Docker from 'dockerode'
 import { type AsyncPorts, noSuchPort, type PortName, portsWhere } from '../../../contracts/ports.ts'
@@ -24,8 +24,8 @@ import { isClock, WallClockPort } from '../wall-clock/wall-clock-port.ts'
 import { AttachedNode, createHelper, type HelperSetting } from './attached-node.ts'
 import type { AttachedContainer, Examined } from './examination.ts'
 import { Following } from './following.ts'
-import { Keeper } from './keeper.ts'
 import { type Attachment, restore } from './restore.ts'
+import { Watchdog } from './watchdog.ts'
 
 /** Given if ordeal started the containers itself. That run has already reserved them, and removes their sidecars along with them. */
 export type Owner = {
@@ -68,7 +68,7 @@ export class AttachedParts {
   readonly #options: PartsOptions
   readonly #made = Promise.withResolvers<void>()
   readonly #stopping = new AbortController()
-  #keeper: Keeper | undefined
+  #watchdog: Watchdog | undefined
   #labels: Labels | undefined
   /**
    * The data needed to restore the user's containers. It is set only once this run has reserved them, because until
@@ -137,15 +137,15 @@ export class AttachedParts {
   async #reserve(wanted: readonly PortName[]): Promise<Pick<Owner, 'labels' | 'lost'> & { readonly helpers: Helpers }> {
     const { owner, run } = this.#options
     if (owner !== undefined) return { ...owner, helpers: await this.#createHelpers(owner.labels) }
-    const keeper = Keeper.start()
-    this.#keeper = keeper
-    const labels = clusterLabels(run, keeper.identity)
+    const watchdog = Watchdog.start()
+    this.#watchdog = watchdog
+    const labels = clusterLabels(run, watchdog.identity)
     this.#labels = labels
     const lease = await createLease(this.#engine.docker, this.#image, labels)
     this.#lease = lease
     const helpers = await this.#createHelpers(labels)
     const attachment = this.#attachmentOf(labels, helpers, wanted)
-    await Promise.all([keeper.watch(attachment), lease.take()])
+    await Promise.all([watchdog.watch(attachment), lease.take()])
     this.#attachment = attachment
     return { labels, lost: lease.lost, helpers }
   }
@@ -214,7 +214,7 @@ export class AttachedParts {
     await this.#way?.close()
     const failures = await this.#restore()
     if (failures.length > 0) throw new EnvironmentError('NOT_RESTORED', failures.join('; '))
-    await this.#keeper?.end()
+    await this.#watchdog?.end()
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Inspects the containers that the user named and checks that they can be attached to. It first waits briefly if
- * another run still holds one of them, or if that run's keeper process is restoring it.
+ * another run still holds one of them, or if that run's watchdog process is restoring it.
  */
 import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'
@@ -16,7 +16,7 @@ import { alreadyAttached, helperName } from './attached-node.ts'
 import { type Examined, examine, type Inspected, nameOf } from './examination.ts'
 
 /**
- * The time to wait for another run's clean-up process (keeper.ts), which needs a few seconds to restore the containers.
+ * The time to wait for another run's clean-up process (watchdog.ts), which needs a few seconds to restore the containers.
  */
 const RESTORED_WITHIN_MS = 15_000
 /**

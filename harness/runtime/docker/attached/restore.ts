@@ -1,6 +1,6 @@
 /**
  * Restores attached containers to their original state: running, unpaused, with their own CPU limit, correct clocks and
- * none of ordeal's packet rules. It then removes the helpers. The keeper process also calls this after ordeal was
+ * none of ordeal's packet rules. It then removes the helpers. The watchdog process also calls this after ordeal was
  * killed, so it needs only the data in an `Attachment`.
  */
 import type Docker from 'dockerode'
@@ -18,7 +18,7 @@ import { runOnce } from '../run-once.ts'
 import { restoreClocks } from '../wall-clock/clock-helper.ts'
 import { REMOVE_RULES, whyNotRemoved } from './network-rules.ts'
 
-/** Everything needed to restore the attached containers. It is plain data, because it is sent to the keeper process. */
+/** Everything needed to restore the attached containers. It is plain data, because it is sent to the watchdog process. */
 export type Attachment = {
   readonly containers: readonly {
     readonly id: string

@@ -1,9 +1,9 @@
 /**
- * The site of a compose project also has the keeper and the images that were built. It has no helpers, because those join the
+ * The site of a compose project also has the watchdog and the images that were built. It has no helpers, because those join the
  * network namespaces of the user's services, and so end with them.
  */
 import type Docker from 'dockerode'
-import { Keeper } from '../attached/keeper.ts'
+import { Watchdog } from '../attached/watchdog.ts'
 import { createNetwork, type EngineNetwork } from '../cluster-network.ts'
 import { CLUSTER_LABEL, TAGS_LABEL } from '../labels.ts'
 import type { Lease } from '../reaping/lease.ts'
@@ -14,22 +14,22 @@ export class ProjectSite extends Site {
   readonly name: string
   hasImages = false
   readonly #docker: Docker
-  readonly #keeper: Keeper
+  readonly #watchdog: Watchdog
   #network: EngineNetwork | undefined
 
   constructor(docker: Docker, run: string) {
-    const keeper = Keeper.start()
-    super(docker, run, false, keeper.identity)
+    const watchdog = Watchdog.start()
+    super(docker, run, false, watchdog.identity)
     this.name = `ordeal-${this.labels[CLUSTER_LABEL]?.replace('-', '').slice(0, 12)}`
     this.#docker = docker
-    this.#keeper = keeper
+    this.#watchdog = watchdog
   }
 
   /** Makes the lease and the network, unless an earlier project has. The images with these `tags` are removed with the network. */
   async open(helperImage: string, tags: readonly string[]): Promise<EngineNetwork & { readonly lease: Lease }> {
     const { labels } = this
     const { lease, taken } = await this.lease(helperImage)
-    const watched = this.#keeper.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
+    const watched = this.#watchdog.watch({ containers: [], labels, helperImage, hasClocks: false, hasPauses: false })
     await Promise.all([watched, taken])
     this.#network ??= await createNetwork(this.#docker, this.name, { ...labels, [TAGS_LABEL]: tags.join() }, 'internal')
     return { ...this.#network, lease }
@@ -44,6 +44,6 @@ export class ProjectSite extends Site {
 
   override async remove(): Promise<void> {
     await super.remove()
-    await this.#keeper.end()
+    await this.#watchdog.end()
   }
 }

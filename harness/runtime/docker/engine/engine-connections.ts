@@ -25,7 +25,7 @@ export type EngineTimeouts = {
   readonly buildMs: number
 }
 
-export const PATIENCE: EngineTimeouts = { pingMs: 5_000, callMs: 120_000, buildMs: 1_800_000 }
+export const ENGINE_TIMEOUTS: EngineTimeouts = { pingMs: 5_000, callMs: 120_000, buildMs: 1_800_000 }
 
 /** A request that dockerode passes to `dial` of docker-modem. */
 type Call = {
@@ -46,13 +46,13 @@ type Modem = { dial(call: Call, answered: Answered): void }
  * responding, and with ENGINE_FAILED when it returns an error or breaks the connection. Every request passes here, so
  * no error of the engine can be mistaken for a bug in ordeal.
  */
-export function withDeadlines(docker: Docker, patience: EngineTimeouts = PATIENCE): Docker {
+export function withDeadlines(docker: Docker, timeouts: EngineTimeouts = ENGINE_TIMEOUTS): Docker {
   const modem = docker.modem as Modem
   const dial = modem.dial.bind(modem)
   modem.dial = (call, answered) => {
-    const allowedMs = allowedSilenceMs(call, patience)
+    const allowedMs = allowedSilenceMs(call, timeouts)
     const isPing = call.path === PING
-    const silence = { what: `${call.method} ${call.path.replace(/\?.*/, '')}`, allowedMs, pingMs: patience.pingMs }
+    const silence = { what: `${call.method} ${call.path.replace(/\?.*/, '')}`, allowedMs, pingMs: timeouts.pingMs }
     const isAlive = isPing ? async () => true : () => answersPing(docker)
     const abort = new AbortController()
     const signals = call.abortSignal === undefined ? [] : [call.abortSignal]
@@ -97,7 +97,7 @@ export function whileAnswering<Result>(
   docker: Docker,
   what: string,
   work: Promise<Result>,
-  { pingMs, callMs: allowedMs }: EngineTimeouts = PATIENCE,
+  { pingMs, callMs: allowedMs }: EngineTimeouts = ENGINE_TIMEOUTS,
 ): Promise<Result> {
   const { promise: silent, reject } = Promise.withResolvers<never>()
   const stopWatching = watch(

@@ -9,7 +9,7 @@ import Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { packageRoot } from '../../host/package-root.ts'
 import { type Endpoint, endpointOf, localHost, usualHosts } from './engine-addresses.ts'
-import { PATIENCE, withDeadlines } from './engine-connections.ts'
+import { ENGINE_TIMEOUTS, withDeadlines } from './engine-connections.ts'
 import { contextVariables, type Variables } from './engine-context.ts'
 import { askTraits, type EngineTraits } from './engine-traits.ts'
 
@@ -114,7 +114,7 @@ const traitsByHost = new Map<string, EngineTraits>()
 const traitsByModem = new WeakMap<object, EngineTraits>()
 
 /** An idle Docker Desktop accepts the connection at once, but needs up to 10 s to wake its virtual machine. */
-const WAKING = { ...PATIENCE, pingMs: 30_000, callMs: 30_000 }
+const WAKING = { ...ENGINE_TIMEOUTS, pingMs: 30_000, callMs: 30_000 }
 /** The newest API that ordeal was tested with is 1.51, that of Docker 28.5. */
 const TESTED_API = 51
 

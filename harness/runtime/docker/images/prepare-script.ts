@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { undoLater } from '../../host/cleanup.ts'
 import { runCommand } from '../../host/command.ts'
-import { PATIENCE } from '../engine/engine-connections.ts'
+import { ENGINE_TIMEOUTS } from '../engine/engine-connections.ts'
 import { Transcript } from './transcript.ts'
 
 type PrepareScript = {
@@ -30,9 +30,9 @@ export async function runPrepareScript(
   const transcript = new Transcript(onProgress)
   const stopping = new AbortController()
   const silent = setTimeout(() => {
-    transcript.add(`stopped, since it printed nothing for ${PATIENCE.buildMs / 60_000} min`)
+    transcript.add(`stopped, since it printed nothing for ${ENGINE_TIMEOUTS.buildMs / 60_000} min`)
     stopping.abort()
-  }, PATIENCE.buildMs)
+  }, ENGINE_TIMEOUTS.buildMs)
   const running = runCommand(['sh', script, version, output], {
     folder,
     // The script's temporary files go into our workspace, so that they are removed even if the script is killed.

@@ -25,7 +25,7 @@ export type PullFailure = { readonly why: string }
 /** The timeout for a registry's first response, used when the image can be built locally instead. */
 export const ANSWER_MS = 10_000
 /** The registry timeout if the image cannot be built. It is below the idle timeout of all engine calls (engine-connections.ts). */
-const PATIENT_MS = 90_000
+const LONG_ANSWER_MS = 90_000
 const CREDENTIALS_MS = 5_000
 /** A registry that did not answer is not asked again for this long, which outlasts the builds of one command. */
 const SILENT_FOR_MS = 1_800_000
@@ -35,7 +35,7 @@ const silences = new Map<string, PullFailure & { readonly answerMs: number; read
 
 /** Returns the timeout for a registry's answer. It is short only if this machine can build the image instead. */
 export function answerMsBefore(recipe: ImageRecipe | undefined): number {
-  return recipe === undefined || missingTools(recipe.prepare?.tools ?? []).length > 0 ? PATIENT_MS : ANSWER_MS
+  return recipe === undefined || missingTools(recipe.prepare?.tools ?? []).length > 0 ? LONG_ANSWER_MS : ANSWER_MS
 }
 
 /** Engines pass a registry's answer on only as text, with the error codes of the OCI distribution specification or an HTTP status. */

@@ -1,7 +1,7 @@
 /**
  * Carries connections between this machine and the nodes, through the relay. Everything here listens on loopback only.
  *
- *     client in this process, or an entrance -> route-table.ts -> one shared port -+-> engine's API -> relay -> node
+ *     client in this process, or a proxy     -> route-table.ts -> one shared port -+-> engine's API -> relay -> node
  *     peer proxy                             <- `expose` <-------------------------+
  */
 import { once } from 'node:events'
@@ -9,7 +9,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { constants } from 'node:os'
 import type { PeerTunnel } from '../../../contracts/peer-proxy.ts'
 import { LOOPBACK, type ServerAddress } from '../../../core/server-address.ts'
-import { Entrances } from '../../entrances/entrances.ts'
+import { LoopbackProxies } from '../../proxies/loopback-proxies.ts'
 import { addRoute, type Route, type RouteProbe } from '../../route-table.ts'
 import type { Channel } from './channel.ts'
 import type { Relay } from './relay.ts'
@@ -28,7 +28,7 @@ export class Tunnel implements Route, PeerTunnel {
   readonly #known = new Set<string>()
   /** The open connections to nodes that wait for their local socket to reach the tunnel's listener, keyed by its source port. */
   readonly #expected = new Map<number | undefined, Channel>()
-  readonly #entrances = new Map<string, Promise<Entrances>>()
+  readonly #proxies = new Map<string, Promise<LoopbackProxies>>()
   readonly #removeRoute: () => void
 
   private constructor(relay: Relay, address: string, server: Server, nodeAddresses: () => readonly string[]) {
@@ -77,9 +77,9 @@ export class Tunnel implements Route, PeerTunnel {
 
   async entrance(target: ServerAddress): Promise<ServerAddress> {
     const key = `${target.host}:${target.port}`
-    const entrance = this.#entrances.get(key) ?? Entrances.open([target])
-    this.#entrances.set(key, entrance)
-    return (await entrance).currentAddress(0)
+    const proxy = this.#proxies.get(key) ?? LoopbackProxies.open([target])
+    this.#proxies.set(key, proxy)
+    return (await proxy).currentAddress(0)
   }
 
   async expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress> {
@@ -95,8 +95,8 @@ export class Tunnel implements Route, PeerTunnel {
     this.#relay.close()
     this.#removeRoute()
     this.#server.close()
-    for (const entrance of await Promise.allSettled(this.#entrances.values()))
-      if (entrance.status === 'fulfilled') entrance.value.close()
+    for (const proxy of await Promise.allSettled(this.#proxies.values()))
+      if (proxy.status === 'fulfilled') proxy.value.close()
   }
 
   #expect(socket: Socket, channel: Channel): void {

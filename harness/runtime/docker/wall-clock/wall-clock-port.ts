@@ -24,7 +24,7 @@ import { type ClockNode, NodeClock } from './node-clock.ts'
 const TOLERANCE_US = 1_000
 const POLL_MS = 5
 /** The extra time that verification allows a busy machine for a late strobe flip or a process that has just started. */
-const PATIENCE_MS = 500
+const TIMEOUT_MS = 500
 /** Over a slow connection, each reading samples a strobing clock at a random phase, so it takes many to see both of its states. */
 const READINGS_MIN = 20
 
@@ -105,7 +105,7 @@ export class WallClockPort {
 /** Polls a node's clocks until they show the fault, since a strobe shows one state at a time. */
 async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Promise<Measurement> {
   const periodsUs = [skew, ...node.skews.values()].map(({ periodUs }) => periodUs)
-  const endMs = performance.now() + (Math.max(...periodsUs) * 2) / 1_000 + PATIENCE_MS
+  const endMs = performance.now() + (Math.max(...periodsUs) * 2) / 1_000 + TIMEOUT_MS
   const sinceUs = node.skews.get(fault)?.sinceUs
   // The states that must be observed: true is the clock with this fault's skew, and false is the clock without it. A
   // strobe alternates, so it must show both.

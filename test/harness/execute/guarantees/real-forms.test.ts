@@ -4,7 +4,7 @@ import { EnvironmentError, UsageError } from '../../../../harness/core/errors.ts
 import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
 import { runForms } from '../../../../harness/execute/guarantees/run-forms.ts'
 import { getImages } from '../../../../harness/execute/prepare-cluster.ts'
-import { clustersThatFit, roomFor } from '../../../../harness/runtime/docker/room.ts'
+import { capacityFor, clustersThatFit } from '../../../../harness/runtime/docker/capacity.ts'
 import { writeJunitOfEarlierTry } from '../../../../reports/write.ts'
 
 vi.mock('../../../../reports/write.ts', () => ({ writeJunitOfEarlierTry: vi.fn(() => []) }))
@@ -16,7 +16,7 @@ vi.mock('../../../../harness/runtime/host/busy-share.ts', () => ({
     look = () => ({ share: machine.load })
   },
 }))
-vi.mock('../../../../harness/runtime/docker/room.ts', async (real) => ({ ...(await real()), roomFor: vi.fn() }))
+vi.mock('../../../../harness/runtime/docker/capacity.ts', async (real) => ({ ...(await real()), capacityFor: vi.fn() }))
 
 beforeEach(() => {
   vi.clearAllMocks()
@@ -54,7 +54,7 @@ async function ran(forms, options, resultOf = () => HELD) {
 }
 
 it('starts no further cluster while the processors are busy, unless the user has given a number of jobs', async () => {
-  vi.mocked(roomFor).mockResolvedValue(5)
+  vi.mocked(capacityFor).mockResolvedValue(5)
   const most = async (options) =>
     Math.max(...(await ran(FORMS.slice(0, 8), options)).attempts.map(({ atOnce }) => atOnce))
   expect(await most({})).toBeGreaterThan(1)
@@ -94,8 +94,8 @@ it.each([
   ['takes as many jobs as there is room for', 3, {}, 3],
   ['takes one job for a heavy store', 1, {}, 1],
   ['obeys an explicit number of jobs', 5, { jobs: 2 }, 2],
-])('%s', async (_, room, options, most) => {
-  roomFor.mockResolvedValue(room)
+])('%s', async (_, capacity, options, most) => {
+  capacityFor.mockResolvedValue(capacity)
   const { attempts } = await ran(FORMS.slice(0, 6), options)
   expect(Math.max(...attempts.map(({ atOnce }) => atOnce))).toBe(most)
 })
@@ -103,15 +103,15 @@ it.each([
 it.each([
   [{}, 4],
   [{ jobs: 5 }, 5],
-])('with the options %j and room for five clusters, runs at most %i while votes race', async (options, most) => {
-  roomFor.mockResolvedValue(5)
+])('with the options %j and capacity for five clusters, runs at most %i while votes race', async (options, most) => {
+  capacityFor.mockResolvedValue(5)
   const { attempts } = await ran(FORMS, options)
   const atOnce = (name) => attempts.find(({ spec }) => spec.form === name).atOnce
   expect([atOnce('holders-crash'), atOnce('double-vote')]).toEqual([5, most])
 })
 
 it('takes one job if the user’s own command prepares each cluster', async () => {
-  roomFor.mockResolvedValue(5)
+  capacityFor.mockResolvedValue(5)
   const attached = { compose: 'compose.yaml', before: './seed.sh' }
   const forms = FORMS.slice(0, 3).map((form) => ({ ...form, spec: { ...form.spec, attached } }))
   expect((await ran(forms, {})).attempts.map(({ atOnce }) => atOnce)).toEqual([1, 1, 1])
@@ -122,7 +122,7 @@ it.each([
   ['Kafka on two cores', 25, 1.2e9, 2, 16e9, 1],
   ['Kafka on many cores with little memory', 15, 1.2e9, 16, 8e9, 2],
   ['a store in Go on many cores', 0.4, 60e6, 64, 256e9, 8],
-])('finds the room for %s', (_, cpuSeconds, bytes, cores, memoryBytes, clusters) => {
+])('finds the capacity for %s', (_, cpuSeconds, bytes, cores, memoryBytes, clusters) => {
   expect(clustersThatFit({ cpuSeconds, memoryBytes: bytes }, { cores, memoryBytes })).toBe(clusters)
 })
 

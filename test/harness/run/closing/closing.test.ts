@@ -33,7 +33,7 @@ describe.each([
     expect(await run('list', { fromMs: 500, refuses })).toMatchObject(unknown('degraded', /^n2 took no write/))
   })
 
-  it('accepts a system that comes back just before the patience ends', async () => {
+  it('accepts a system that comes back just before the recovery time ends', async () => {
     const refuses = ({ isWrite, nowMs }) => isWrite && nowMs < END_MS + 7_000
     expect(await run('list', { refuses }, { recoveryTime: '8s' })).toMatchObject(VALID)
   })
@@ -74,7 +74,7 @@ describe.each([
     }
   })
 
-  it('does not take a pause at the end of the patience for a stoppage', async () => {
+  it('does not take a pause at the end of the recovery time for a stoppage', async () => {
     const pauses = (nowMs) => nowMs > END_MS && (nowMs - END_MS) % 2_000 > 200
     const refuses = ({ isWrite, node, nowMs }) => isWrite && (node === 'n2' || pauses(nowMs))
     // Old keys get only a few tries in so short a time, so this workload writes none again.

@@ -234,7 +234,7 @@ it("the result says so if a user's store may have a leader that the run does not
   const subject = { system, workload, scenario: { nodes: 3, concurrency: 3, nemeses: [], settings: {} } }
   const nodes = ['n1', 'n2', 'n3']
   const leaders = { nodes, hasLeader: false, canCutLinks: true }
-  const epilogue = new Epilogue(subject, workload.closing.writeTo, { called: nodes, leaders, patienceNs: 1e9 })
+  const epilogue = new Epilogue(subject, workload.closing.writeTo, { called: nodes, leaders, recoveryNs: 1e9 })
   epilogue.note({ process: 'nemesis', f: 'kill', value: { phase: 'applied' } })
   Array.from(epilogue.run())
   expect(epilogue.notChecked).toEqual([expect.stringContaining('because it knew no leader')])

@@ -140,7 +140,7 @@ it.each([
 ])('an old lease that does not end is excused if a fault has moved clocks (%s)', (hasMovedClocks, code) => {
   const watch = new ExpiryWatch({ grants: 'grant', exists: 'exists' })
   watch.note({ type: 'ok', f: 'grant', key: 'k0', value: 1_000, time: 0 }, 'main')
-  const stages = watch.wait({ workers: new Map([['n1', [0]]]), patienceNs: 2e9, hasMovedClocks })
+  const stages = watch.wait({ workers: new Map([['n1', [0]]]), recoveryNs: 2e9, hasMovedClocks })
   let step = stages.next()
   for (let time = 0; !step.done; time += 1e9) {
     watch.note({ type: 'ok', f: 'exists', key: 'k0', value: true, time }, 'closing')

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ClusterRoom } from '../../../../harness/execute/cluster-room.ts'
+import { ClusterCapacity } from '../../../../harness/execute/cluster-capacity.ts'
 import { ExplorationGuide } from '../../../../harness/suite/exploration/guide.ts'
 import { Scheduler } from '../../../../harness/suite/scheduler.ts'
 import { UNSHARDED } from '../../../../harness/suite/shard.ts'
@@ -106,21 +106,21 @@ describe('the seeds of an exploration', () => {
 
 describe('a further cluster', () => {
   it.each([
-    ['starts if one more of the same cost leaves room', { share: 0.3, clusters: 1 }, 1, true],
+    ['starts if one more of the same cost leaves capacity', { share: 0.3, clusters: 1 }, 1, true],
     ['does not start on a busy machine', { share: 0.5, clusters: 1 }, 1, false],
-    ['replaces one of two that left room', { share: 0.6, clusters: 2 }, 1, true],
+    ['replaces one of two that left capacity', { share: 0.6, clusters: 2 }, 1, true],
     ['does not start beyond what fits into the engine', { share: 0.1, clusters: 3 }, 3, false],
     ['does not start before the load is known', undefined, 1, false],
-  ])('%s', async (_, load, running, hasRoom) => {
-    const room = new ClusterRoom({ look: () => load }, async () => 3)
-    expect(room.hasRoom(running)).toBe(false)
-    await room.weigh('prefix')
-    expect(room.hasRoom(running)).toBe(hasRoom)
+  ])('%s', async (_, load, running, hasCapacity) => {
+    const capacity = new ClusterCapacity({ look: () => load }, async () => 3)
+    expect(capacity.hasCapacity(running)).toBe(false)
+    await capacity.weigh('prefix')
+    expect(capacity.hasCapacity(running)).toBe(hasCapacity)
   })
 
   it('waits in the scheduler until there is room, but the first never waits', () => {
     let isFree = false
-    const options = { shard: UNSHARDED, budgetMs: MINUTE, retries: 0, firstSeed: 0, jobs: 4, hasRoom: () => isFree }
+    const options = { shard: UNSHARDED, budgetMs: MINUTE, retries: 0, firstSeed: 0, jobs: 4, hasCapacity: () => isFree }
     const scheduler = new Scheduler([{ leastMs: 1 }], options)
     expect([scheduler.next(0)?.seed, scheduler.next(0)]).toEqual([0, undefined])
     isFree = true

@@ -8,7 +8,7 @@ import { startPeerProxy } from '../../../../systems/etcd/peer-proxy/start.ts'
 const NODES = [1, 2, 3].map((i) => ({ name: `n${i}`, address: `198.19.0.1${i}` }))
 
 describe('the peer proxy behind a tunnel', () => {
-  it('tells senders apart by their ports, and reaches a member through its entrance', async () => {
+  it('tells senders apart by their ports, and reaches a member through its proxy', async () => {
     const member = createServer((_, response) => response.end('a member'))
     await once(member.listen(0, '127.0.0.1'), 'listening')
     const asked = []

@@ -35,7 +35,7 @@ function cluster(count, homes) {
     names.map((name) => ({ name, address: name })),
     connect,
   )
-  const timing = { patienceMs: () => (dead.size > 0 ? 50 : 5_000), retryMs: 1, signal: AbortSignal.timeout(10_000) }
+  const timing = { timeoutMs: () => (dead.size > 0 ? 50 : 5_000), retryMs: 1, signal: AbortSignal.timeout(10_000) }
   const port = new MembersPort(names, membership, { isDown: () => false }, timing)
   let fault = 0
   async function perform(step) {

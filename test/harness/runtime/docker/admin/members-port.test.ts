@@ -7,7 +7,7 @@ const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const LONG_MS = 60_000
 
 function rig(more: Partial<Membership> = {}) {
-  const state = { down: '', failingStarts: 0, losesReplies: false, refuses: false, patienceMs: LONG_MS }
+  const state = { down: '', failingStarts: 0, losesReplies: false, refuses: false, timeoutMs: LONG_MS }
   const log: string[] = []
   let members: readonly Member[] = NODES.map((node) => ({ id: node, node, isLearner: false }))
   const change = async (what: string, next: readonly Member[]) => {
@@ -43,7 +43,7 @@ function rig(more: Partial<Membership> = {}) {
   const over = new AbortController()
   onTestFinished(() => over.abort())
   const port = new MembersPort(NODES, cluster, servers, {
-    patienceMs: () => state.patienceMs,
+    timeoutMs: () => state.timeoutMs,
     retryMs: 1,
     signal: over.signal,
   })
@@ -75,7 +75,7 @@ it.each([false, true])(
 
 it('a membership change or leadership transfer that the cluster refuses is not confirmed', async () => {
   const { port, state, without } = rig()
-  Object.assign(state, { refuses: true, patienceMs: 10 })
+  Object.assign(state, { refuses: true, timeoutMs: 10 })
   expect(await without('n1')).toMatchObject({ holds: false, detail: { error: 'unhealthy cluster' } })
   await port.perform({ port: 'admin', do: 'transfer', fault: 9, to: 'n2' })
   expect(port.measure({ port: 'admin', fault: 9 })).toEqual({ holds: false, detail: 'unhealthy cluster' })
@@ -84,7 +84,7 @@ it('a membership change or leadership transfer that the cluster refuses is not c
 it('a membership fault does not restart a killed node, and removes no other node until that one has rejoined', async () => {
   const { port, state, log, without } = rig()
   await without('n1')
-  Object.assign(state, { down: 'n1', patienceMs: 10 })
+  Object.assign(state, { down: 'n1', timeoutMs: 10 })
   expect(await without('n2')).toMatchObject({ holds: false })
   expect(await port.settle(10)).toContain('n1 must join first')
   expect(log).toEqual(['remove n1'])

@@ -21,7 +21,7 @@ async function steps(count: number, changed: Partial<Versioning & NodeServers> =
     },
     ...changed,
   }
-  const timing = { patienceMs: () => 0, retryMs: 1, signal: new AbortController().signal }
+  const timing = { timeoutMs: () => 0, retryMs: 1, signal: new AbortController().signal }
   const port = new VersionPort(NODES, { from: 'old', to: 'new' }, cluster, cluster, timing)
   let confirmed = 0
   for (let fault = 0; fault < count; fault++) {

@@ -1,6 +1,6 @@
 /**
  * A loopback port that stands for one port of a server. The kernel accepts a connection before ordeal can try the server.
- * To keep a refusal a refusal, the entrance therefore does not listen while the server refuses. A connection that slips
+ * To keep a refusal a refusal, the proxy therefore does not listen while the server refuses. A connection that slips
  * in before that is known is reset, and none of its data is sent.
  */
 import { once } from 'node:events'
@@ -8,14 +8,14 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { LOOPBACK, type ServerAddress } from '../../core/server-address.ts'
 import { SILENCE_MS, TargetWatch } from './target-watch.ts'
 
-export type Entrance = {
+export type LoopbackProxy = {
   readonly target: ServerAddress
   readonly address: ServerAddress
   readonly listener: Server
   readonly watch: TargetWatch
 }
 
-export async function openEntrance(target: ServerAddress, until: AbortSignal): Promise<Entrance> {
+export async function openProxy(target: ServerAddress, until: AbortSignal): Promise<LoopbackProxy> {
   const listener = createServer({ allowHalfOpen: true, noDelay: true }).unref()
   until.addEventListener('abort', () => listener.close())
   const port = await reservePort(listener, until)
@@ -33,7 +33,7 @@ export async function openEntrance(target: ServerAddress, until: AbortSignal): P
 
 /**
  * Takes a free port and keeps one connection to it open. The kernel then gives the port to no other socket even while
- * the entrance is not listening, so a client cannot end up at another server, or connected to itself.
+ * the proxy is not listening, so a client cannot end up at another server, or connected to itself.
  */
 async function reservePort(listener: Server, until: AbortSignal): Promise<number> {
   await once(listener.listen(0, LOOPBACK), 'listening')

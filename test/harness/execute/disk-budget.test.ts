@@ -1,7 +1,7 @@
 import { existsSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Room } from '../../../harness/execute/room.ts'
+import { DiskBudget } from '../../../harness/execute/disk-budget.ts'
 import { sparingDisk } from '../../../harness/execute/supervised.ts'
 import { run } from '../../../harness/run-from-code.ts'
 import { heapAlive, heapLimit, heapUsed } from '../../../harness/runtime/host/heap.ts'
@@ -13,13 +13,13 @@ vi.mock('../../../harness/runtime/host/heap.ts', { spy: true })
 
 const setFree = (bytes) =>
   statfsSync.mockImplementation(() => ({ blocks: 1, bsize: 1, bavail: bytes(), bfree: bytes() }))
-const roomOf = async (options) => new Room((await loadRunPreparer(options)).prepareOffline(1), '.')
+const budgetFor = async (options) => new DiskBudget((await loadRunPreparer(options)).prepareOffline(1), '.')
 
 describe('the forecast of a run', () => {
   it('is silent for an ordinary run, and gives the size of a large one', async () => {
     setFree(() => 1e12)
-    expect((await roomOf({ system: 'etcd' })).forecast()).toEqual([])
-    expect((await roomOf({ system: 'etcd', time: '2h' })).forecast()).toEqual([
+    expect((await budgetFor({ system: 'etcd' })).forecast()).toEqual([])
+    expect((await budgetFor({ system: 'etcd', time: '2h' })).forecast()).toEqual([
       expect.stringMatching(/^note: at 1000 operations a second, this run may need 2\.\d GB of disk/),
     ])
   })
@@ -37,7 +37,7 @@ describe('the forecast of a run', () => {
 
 it('a run that has filled the heap leaves its searches less memory, and any other run leaves them all', async () => {
   setFree(() => 1e15)
-  const room = await roomOf({ system: 'txn-kv', workload: 'bank' })
+  const room = await budgetFor({ system: 'txn-kv', workload: 'bank' })
   const budget = { steps: 1, bytes: 2 ** 40 }
   expect(room.cutAt({ bytes: 1e5, operations: 300, timeMs: 300 })).toBeUndefined()
   expect(room.limited(budget)).toEqual(budget)
@@ -48,7 +48,7 @@ it('a run that has filled the heap leaves its searches less memory, and any othe
 it('a simulated cluster takes no memory from the check, unless a plan keeps it alive', async () => {
   setFree(() => 1e15)
   const isCut = async (nemesis, heap) => {
-    const room = await roomOf({ system: 'txn-kv', workload: 'append', nemesis })
+    const room = await budgetFor({ system: 'txn-kv', workload: 'append', nemesis })
     room.forecast()
     for (const measure of [heapUsed, heapAlive]) measure.mockReturnValue(heap)
     const cut = room.cutAt({ bytes: 1e8, operations: 3e5, timeMs: 3e5 })
@@ -81,7 +81,7 @@ it.each([
   ],
 ])('a run %s', async (_, share, minutes, free, shortage) => {
   setFree(() => free)
-  const room = await roomOf({ system: 'kafka', time: '1h' })
+  const room = await budgetFor({ system: 'kafka', time: '1h' })
   room.watchLogs({ loggedBytes: () => [2e8, share * 2 ** 30] })
   const cut = room.cutAt({ bytes: 1e6, operations: 3e3, timeMs: 60_000 * minutes })
   expect(cut && `${cut.shortage}. ${cut.advice}`).toEqual(shortage)
@@ -109,7 +109,7 @@ describe('a disk that fills up during a run', () => {
 
   it("keeps its last bytes for the reports, and not for the nodes' Raft logs", async () => {
     const begun = { store: { historyBytes: 1e9 } }
-    const cluster = sparingDisk({ saveRaftLogs: async () => ({}) }, begun, await roomOf({ system: 'etcd' }))
+    const cluster = sparingDisk({ saveRaftLogs: async () => ({}) }, begun, await budgetFor({ system: 'etcd' }))
     setFree(() => 2e9)
     expect(await cluster.saveRaftLogs('evidence')).toEqual({})
     setFree(() => 1e9)

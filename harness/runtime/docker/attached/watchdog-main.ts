@@ -1,13 +1,13 @@
 /**
- * The entry point of the keeper process (see keeper.ts). It waits for ordeal to exit, and restores the attached
+ * The entry point of the watchdog process (see watchdog.ts). It waits for ordeal to exit, and restores the attached
  * containers if ordeal could not.
  */
 import { sleep, until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
-import { REQUESTS_END_MS } from './keeper.ts'
 import type { Attachment } from './restore.ts'
+import { REQUESTS_END_MS } from './watchdog.ts'
 
-export type KeeperOrder = { readonly watch: Attachment } | { readonly end: true }
+export type WatchdogOrder = { readonly watch: Attachment } | { readonly end: true }
 
 /** Restoring is retried, because a busy engine may refuse at first. */
 const TRIES = 5
@@ -15,7 +15,7 @@ const TRY_AGAIN_MS = 1_000
 
 let attachment: Attachment | undefined
 
-process.on('message', (order: KeeperOrder) => {
+process.on('message', (order: WatchdogOrder) => {
   if ('end' in order) process.exit(0)
   attachment = order.watch
   process.send?.('watching')
@@ -32,7 +32,7 @@ async function restoreAll(): Promise<void> {
 
 async function failuresOf(whole: Attachment): Promise<readonly string[]> {
   try {
-    // Every start waits for the keeper, which seldom needs the engine's client, so that is loaded only now.
+    // Every start waits for the watchdog, which seldom needs the engine's client, so that is loaded only now.
     const [{ connectEngine }, { restore }] = await Promise.all([import('../engine/engine.ts'), import('./restore.ts')])
     const { docker } = await connectEngine()
     return await restore(docker, whole)

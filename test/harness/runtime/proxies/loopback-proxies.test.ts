@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { Entrances } from '../../../../harness/runtime/entrances/entrances.ts'
+import { LoopbackProxies } from '../../../../harness/runtime/proxies/loopback-proxies.ts'
 
 const SOON = { timeout: 10_000, interval: 10 }
 const echo = (socket) => socket.pipe(socket)
@@ -23,9 +23,9 @@ async function serve(onConnection, port = 0) {
 }
 
 async function enter({ target }, options) {
-  const entrances = await Entrances.open([target], options)
-  onTestFinished(() => entrances.close())
-  return { entrances, dial: () => connect(entrances.addresses[0]).on('error', () => {}) }
+  const proxies = await LoopbackProxies.open([target], options)
+  onTestFinished(() => proxies.close())
+  return { proxies, dial: () => connect(proxies.addresses[0]).on('error', () => {}) }
 }
 
 /** Resolves with the text that the socket received, followed by how its connection ended. */
@@ -43,7 +43,7 @@ async function answered(socket) {
   return socket
 }
 
-describe('entrances', () => {
+describe('proxies', () => {
   it('deliver an answer that follows the client’s half-close', async () => {
     const { dial } = await enter(await serve(async (socket) => socket.end(`got ${await fateOf(socket)}`)))
     expect(await fateOf(dial().end('all'))).toBe('got all[end][end]')
@@ -79,20 +79,20 @@ describe('entrances', () => {
 
   it('count connections, and reset both sides and the stream of requests', async () => {
     const [server, requests] = [await serve(echo), new PassThrough()]
-    const { dial, entrances } = await enter(server, { requests: () => requests })
+    const { dial, proxies } = await enter(server, { requests: () => requests })
     const fates = [await answered(dial()), server.sockets.at(-1)].map(fateOf)
-    expect([entrances.connections, entrances.reset(), entrances.connections]).toEqual([1, 1, 0])
+    expect([proxies.connections, proxies.reset(), proxies.connections]).toEqual([1, 1, 0])
     expect(await Promise.all(fates)).toEqual(['[ECONNRESET]', '[ECONNRESET]'])
     expect(requests.destroyed).toBe(true)
   })
 
   it('do not count a connection whose client has ended while its requests are held', async () => {
     const requests = () => new PassThrough({ transform() {} })
-    const { dial, entrances } = await enter(await serve(echo), { requests })
+    const { dial, proxies } = await enter(await serve(echo), { requests })
     const socket = dial()
-    await vi.waitFor(() => expect(entrances.connections).toBe(1), SOON)
+    await vi.waitFor(() => expect(proxies.connections).toBe(1), SOON)
     socket.end('held')
-    await vi.waitFor(() => expect(entrances.connections).toBe(0), SOON)
+    await vi.waitFor(() => expect(proxies.connections).toBe(0), SOON)
   })
 
   it('let the system translate replies with the addresses of the same set', async () => {
@@ -103,8 +103,8 @@ describe('entrances', () => {
         return { request: (bytes) => (asked += bytes), reply: () => [Buffer.from(`${asked} ${port}`)] }
       }
     const server = await serve(echo)
-    for (const { dial, entrances } of [await enter(server, { advertising }), await enter(server, { advertising })])
-      expect(await fateOf(dial().end('where'))).toBe(`where ${entrances.addresses[0].port}[end]`)
+    for (const { dial, proxies } of [await enter(server, { advertising }), await enter(server, { advertising })])
+      expect(await fateOf(dial().end('where'))).toBe(`where ${proxies.addresses[0].port}[end]`)
   })
 
   it('hold back a server whose client does not read', async () => {

@@ -1,5 +1,5 @@
 /**
- * The keeper is a separate process that ends ordeal's commands, clients and local servers once ordeal has ended, since nothing in this
+ * The watchdog is a separate process that ends ordeal's commands, clients and local servers once ordeal has ended, since nothing in this
  * process can act after a SIGKILL. It starts when it is first needed, and serves the whole process.
  */
 import { spawn } from 'node:child_process'
@@ -8,15 +8,15 @@ import { fileURLToPath } from 'node:url'
 import { entryPoint } from '../../core/entry-points.ts'
 
 export type Kept = {
-  /** The keeper ends the tree of the process that leads this session. */
+  /** The watchdog ends the tree of the process that leads this session. */
   readonly leader?: number
   /** The time between SIGTERM and SIGKILL. Without it, the tree is killed at once. */
   readonly graceMs?: number
-  /** If the leader has exited by itself, the keeper spares what it left running. */
+  /** If the leader has exited by itself, the watchdog spares what it left running. */
   readonly sparesLeftovers?: boolean
-  /** The keeper kills every process whose environment contains this text, even if it has left its tree. */
+  /** The watchdog kills every process whose environment contains this text, even if it has left its tree. */
   readonly mark?: string
-  /** The keeper removes this folder last. */
+  /** The watchdog removes this folder last. */
   readonly folder?: string
 }
 
@@ -26,7 +26,7 @@ const orders = new Set<Order>()
 let lastId = 0
 let input: Socket | undefined
 
-/** Has the keeper end this if ordeal ends first. The returned function cancels that. */
+/** Has the watchdog end this if ordeal ends first. The returned function cancels that. */
 export function keep(kept: Kept): () => void {
   const order = { keep: kept, id: ++lastId }
   send(order)
@@ -36,22 +36,22 @@ export function keep(kept: Kept): () => void {
   }
 }
 
-/** Has the keeper end this now. A search of all processes in ordeal's own process would hold up the clients. */
-export function endByKeeper(kept: Kept): void {
+/** Has the watchdog end this now. A search of all processes in ordeal's own process would hold up the clients. */
+export function endByWatchdog(kept: Kept): void {
   send({ end: kept })
 }
 
 function send(order: Order): void {
-  // A keeper that replaces a killed one must learn all that is kept.
+  // A watchdog that replaces a killed one must learn all that is kept.
   const news = input === undefined ? [...orders, order] : [order]
-  input ??= spawnKeeper()
+  input ??= spawnWatchdog()
   input?.write(news.map((each) => `${JSON.stringify(each)}\n`).join(''))
 }
 
-/** A keeper that fails is ignored, because ordeal also ends its processes itself. The next order starts a new one. */
-function spawnKeeper(): Socket | undefined {
-  const child = spawn(process.execPath, [fileURLToPath(entryPoint('harness/runtime/host/keeper-main'))], {
-    detached: true, // A signal to ordeal's whole process group, such as Ctrl-C, must not end the keeper.
+/** A watchdog that fails is ignored, because ordeal also ends its processes itself. The next order starts a new one. */
+function spawnWatchdog(): Socket | undefined {
+  const child = spawn(process.execPath, [fileURLToPath(entryPoint('harness/runtime/host/watchdog-main'))], {
+    detached: true, // A signal to ordeal's whole process group, such as Ctrl-C, must not end the watchdog.
     env: { ...process.env, NODE_OPTIONS: undefined }, // Some options, such as --inspect-brk, would keep it from starting.
     stdio: ['pipe', 'ignore', 'ignore'],
   })

@@ -9,51 +9,49 @@ import type { AddressTranslator, Advertising } from '../../contracts/advertising
 import type { WatchCluster } from '../../contracts/watch.ts'
 import type { ServerAddress } from '../../core/server-address.ts'
 import { reset } from '../reset-socket.ts'
-import { type Entrance, openEntrance } from './entrance.ts'
+import { type LoopbackProxy, openProxy } from './loopback-proxy.ts'
 
 type Options = {
-  /** With this, the servers seem to advertise the addresses of these entrances. */
+  /** With this, the servers seem to advertise the addresses of these proxies. */
   readonly advertising?: Advertising | undefined
   /**
    * Makes a stream for each connection, through which the client's bytes pass. It is ended or destroyed with the connection.
    * Its event 'reply' has the server's bytes, once they are on their way to the client.
    */
   readonly requests?: ((target: ServerAddress) => Duplex) | undefined
-  /** With this, an entrance learns of its server's exit even while no client is connected. */
+  /** With this, a proxy learns of its server's exit even while no client is connected. */
   readonly watch?: WatchCluster | undefined
 }
 
-export class Entrances {
+export class LoopbackProxies {
   /** The addresses on 127.0.0.1, in the order of the targets. */
   readonly addresses: readonly ServerAddress[]
-  readonly #entrances: readonly Entrance[]
+  readonly #proxies: readonly LoopbackProxy[]
   readonly #closing: AbortController
   /** The onward socket of each connection and the function that resets both, by the client's socket. */
   readonly #open = new Map<Socket, { readonly server: Socket; abort(): void }>()
   #stalled: PromiseWithResolvers<void> | undefined
 
-  private constructor(entrances: readonly Entrance[], closing: AbortController) {
-    this.#entrances = entrances
+  private constructor(proxies: readonly LoopbackProxy[], closing: AbortController) {
+    this.#proxies = proxies
     this.#closing = closing
-    this.addresses = entrances.map(({ address }) => address)
+    this.addresses = proxies.map(({ address }) => address)
   }
 
   static async open(
     targets: readonly ServerAddress[],
     { advertising, requests, watch }: Options = {},
-  ): Promise<Entrances> {
+  ): Promise<LoopbackProxies> {
     const closing = new AbortController()
     setMaxListeners(0, closing.signal)
-    const set = new Entrances(await Promise.all(targets.map((each) => openEntrance(each, closing.signal))), closing)
+    const set = new LoopbackProxies(await Promise.all(targets.map((each) => openProxy(each, closing.signal))), closing)
     const translator = await advertising?.(targets, set.addresses).catch((error: unknown) => {
       set.close()
       throw error
     })
     watch?.({ on: 'exit' }, () => void set.check())
-    for (const entrance of set.#entrances)
-      entrance.listener.on('connection', (client) =>
-        set.#forward(client, entrance, requests?.(entrance.target), translator?.()),
-      )
+    for (const proxy of set.#proxies)
+      proxy.listener.on('connection', (client) => set.#forward(client, proxy, requests?.(proxy.target), translator?.()))
     return set
   }
 
@@ -64,12 +62,12 @@ export class Entrances {
 
   /** Probes the servers now. Call it when one may have stopped or started, so that even the next client finds it so. */
   async check(): Promise<void> {
-    await Promise.all(this.#entrances.map(({ watch }) => watch.check()))
+    await Promise.all(this.#proxies.map(({ watch }) => watch.check()))
   }
 
-  /** Returns one of `addresses`, once its entrance accepts or refuses connections as its server does now. */
+  /** Returns one of `addresses`, once its proxy accepts or refuses connections as its server does now. */
   async currentAddress(index: number): Promise<ServerAddress> {
-    const { watch, address } = this.#entrances[index] as Entrance
+    const { watch, address } = this.#proxies[index] as LoopbackProxy
     await watch.check()
     return address
   }
@@ -81,7 +79,7 @@ export class Entrances {
     return size
   }
 
-  /** While stalled, the entrances accept connections, but pass no data, and tell neither side that the other has closed. */
+  /** While stalled, the proxies accept connections, but pass no data, and tell neither side that the other has closed. */
   stall(isStalled: boolean): void {
     if (isStalled === (this.#stalled !== undefined)) return
     this.#stalled?.resolve()
@@ -96,7 +94,7 @@ export class Entrances {
     this.stall(false)
   }
 
-  #forward(client: Socket, { target, watch }: Entrance, requests?: Duplex, translator?: AddressTranslator): void {
+  #forward(client: Socket, { target, watch }: LoopbackProxy, requests?: Duplex, translator?: AddressTranslator): void {
     const server = connect({ ...target, allowHalfOpen: true, noDelay: true }).unref()
     const abort = () => {
       this.#open.delete(client)

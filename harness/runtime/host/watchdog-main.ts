@@ -1,10 +1,10 @@
-/** The entry point of the keeper (see keeper.ts). It reads an order from each line, and its input closes when ordeal ends in any way. */
+/** The entry point of the watchdog (see watchdog.ts). It reads an order from each line, and its input closes when ordeal ends in any way. */
 import { rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { sleep } from '../../contracts/until.ts'
 import { unlessThrown } from '../../core/unless-thrown.ts'
-import type { Kept, Order } from './keeper.ts'
 import { endTree, haveEnded, killByEnvironment } from './process-tree.ts'
+import type { Kept, Order } from './watchdog.ts'
 
 /** A process that ordeal was starting when it died shows its mark only once it runs its program. */
 const STARTING_MS = 100

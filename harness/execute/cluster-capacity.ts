@@ -6,35 +6,35 @@ const PERIOD_MS = 45_000
 /** With one more cluster, the processors may be in use for this share of the time. The rest is for the peaks. */
 const SHARE_MAX = 0.7
 
-export class ClusterRoom {
+export class ClusterCapacity {
   readonly #load: Pick<LoadWatch, 'look'>
-  readonly #roomFor: (prefix: string) => Promise<number>
+  readonly #capacityFor: (prefix: string) => Promise<number>
   /** How many clusters fit by the engine's cores, memory and subnets. It is 1 until the first cluster has been weighed. */
   #fitting = 1
   #isWeighed = false
 
   constructor(
     load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS),
-    roomFor: (prefix: string) => Promise<number> = roomInEngine,
+    capacityFor: (prefix: string) => Promise<number> = capacityOfEngine,
   ) {
     this.#load = load
-    this.#roomFor = roomFor
+    this.#capacityFor = capacityFor
   }
 
   /** `prefix` begins the name of a cluster that has just started. */
   async weigh(prefix: string): Promise<void> {
     if (this.#isWeighed) return
     this.#isWeighed = true
-    this.#fitting = await this.#roomFor(prefix).catch(() => 1)
+    this.#fitting = await this.#capacityFor(prefix).catch(() => 1)
   }
 
   /** Other work on the machine counts as a cost of the clusters, so a busy machine gets no further one. */
-  hasRoom(running: number): boolean {
+  hasCapacity(running: number): boolean {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
     return running < this.#fitting && (share / clusters) * (running + 1) <= SHARE_MAX
   }
 }
 
-async function roomInEngine(prefix: string): Promise<number> {
-  return (await import('../runtime/docker/room.ts')).roomFor(prefix)
+async function capacityOfEngine(prefix: string): Promise<number> {
+  return (await import('../runtime/docker/capacity.ts')).capacityFor(prefix)
 }

@@ -25,7 +25,7 @@ export function clustersThatFit(cost: Cost, { cores, memoryBytes }: Capacity): n
 }
 
 /** Weighs the running cluster whose name begins with `prefix`. Resolves with 1 if the engine does not count what containers use. */
-export async function roomFor(prefix: string): Promise<number> {
+export async function capacityFor(prefix: string): Promise<number> {
   const { docker } = await connectEngine()
   const [info, listed] = await Promise.all([docker.info(), docker.listContainers({ filters: { label: [RUN_LABEL] } })])
   const own = listed.filter(({ Labels }) => Labels[RUN_LABEL]?.startsWith(prefix))

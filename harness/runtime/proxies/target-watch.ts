@@ -1,5 +1,5 @@
 /**
- * Knows whether a server refuses connections. All entrances to the server share one watch. A direct probe is a connection
+ * Knows whether a server refuses connections. All proxies to the server share one watch. A direct probe is a connection
  * that the server may log or hold against this host, so a healthy server gets one only if there is a reason to doubt it.
  */
 import { connect } from 'node:net'

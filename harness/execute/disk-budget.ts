@@ -44,7 +44,7 @@ const LOOK_EVERY_BYTES = 2 ** 16
 const MARGIN = 0.7
 const NOTED_BYTES = 1e9
 
-export class Room {
+export class DiskBudget {
   readonly #run: Run
   readonly #out: string
   readonly #cost: Required<WorkloadCost>

@@ -3,7 +3,7 @@
  * for a cluster that is stuck. So the wait continues while the logs show progress, up to a limit.
  */
 
-export type PatienceOptions = {
+export type ReadyTimeoutOptions = {
   /** The wait ends after this time without progress. */
   readonly quietMs: number
   /** The wait ends after this time even if there is progress, and even if `quietMs` is longer. */
@@ -17,15 +17,15 @@ const READ_EVERY_MS = 2_000
 /** Matches a share of some work, such as "40%" or "3 of 12". It is the only kind of number that counts as progress. */
 const SHARE = /\b\d+(?:\.\d+)? ?%(?!\w)|\b\d+ of \d+\b/g
 
-export class Patience {
-  readonly #options: PatienceOptions
+export class ReadyTimeout {
+  readonly #options: ReadyTimeoutOptions
   readonly #startMs: number
   readonly #seen = new Set<string>()
   #readMs: number
   #progressMs: number
   #hasRead = false
 
-  constructor(options: PatienceOptions) {
+  constructor(options: ReadyTimeoutOptions) {
     this.#options = options
     this.#startMs = options.nowMs()
     this.#readMs = this.#startMs

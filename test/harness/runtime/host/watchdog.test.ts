@@ -12,7 +12,7 @@ import { eventually, hangingTree, pidIn } from './hanging-tree.ts'
 /** Runs a module in a process that stands for ordeal. `next` waits for its next line. */
 function ordealWith(source) {
   const imports = `import { runCommand } from '${packageFile('harness/runtime/host/command.ts')}'
-    import { keep } from '${packageFile('harness/runtime/host/keeper.ts')}'`
+    import { keep } from '${packageFile('harness/runtime/host/watchdog.ts')}'`
   const program = `${imports}\n${source}\nprocess.stdin.resume()`
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { detached: true })
   onTestFinished(() => void child.kill('SIGKILL'))
@@ -22,7 +22,7 @@ function ordealWith(source) {
 
 const childrenOf = ({ pid }) => treeOf(pid).flatMap((each) => (each.parent === pid ? each.pid : []))
 
-describe('the keeper', { ...needs(LINUX), timeout: 30_000 }, () => {
+describe('the watchdog', { ...needs(LINUX), timeout: 30_000 }, () => {
   it('ends the tree of a running command when ordeal is killed, and spares what a finished command left running', async () => {
     const folder = temporaryFolder()
     const tree = hangingTree()
@@ -32,10 +32,10 @@ describe('the keeper', { ...needs(LINUX), timeout: 30_000 }, () => {
     await next()
     const server = await pidIn(join(folder, 'server'))
     const hanging = await tree.pids()
-    const keeperAndCommand = childrenOf(child)
-    expect(keeperAndCommand).toHaveLength(2)
+    const watchdogAndCommand = childrenOf(child)
+    expect(watchdogAndCommand).toHaveLength(2)
     child.kill('SIGKILL')
-    await eventually(() => haveEnded([...hanging, ...keeperAndCommand]))
+    await eventually(() => haveEnded([...hanging, ...watchdogAndCommand]))
     expect(haveEnded([server])).toBe(false)
   })
 
@@ -53,10 +53,10 @@ describe('the keeper', { ...needs(LINUX), timeout: 30_000 }, () => {
     const server = await pidIn(join(folder, 'server'))
     const shell = await pidIn(join(folder, 'shell'))
     await eventually(() => haveEnded([shell]))
-    const keepers = childrenOf(child)
-    expect(keepers).toHaveLength(1)
+    const watchdogs = childrenOf(child)
+    expect(watchdogs).toHaveLength(1)
     child.kill('SIGKILL')
-    await eventually(() => haveEnded(keepers))
+    await eventually(() => haveEnded(watchdogs))
     expect(haveEnded([server])).toBe(false)
   })
 
@@ -73,9 +73,9 @@ describe('the keeper', { ...needs(LINUX), timeout: 30_000 }, () => {
     await eventually(() => !existsSync(`/proc/${first}`))
     child.stdin.write('again')
     await next()
-    const keepers = childrenOf(child)
+    const watchdogs = childrenOf(child)
     child.kill('SIGKILL')
-    await eventually(() => haveEnded(keepers))
+    await eventually(() => haveEnded(watchdogs))
     expect([kept, released].map((folder) => existsSync(folder))).toEqual([false, true])
   })
 })

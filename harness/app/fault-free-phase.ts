@@ -9,7 +9,7 @@ import { hideSecrets } from '../core/hide-secrets.ts'
 import type { ServiceRecord } from '../core/results/service.ts'
 import { LOOPBACK } from '../core/server-address.ts'
 import { mayHaveOutbox } from '../core/service.ts'
-import { patienceWith } from '../runtime/readiness.ts'
+import { readyTimeoutWith } from '../runtime/readiness.ts'
 import { FOR_CONTAINERS, relayedBy, startsUnmarkedContainer } from './commands.ts'
 import { lackingText } from './halves.ts'
 import { EXITS_MAX } from './instance.ts'
@@ -26,15 +26,15 @@ const OTHER_WAY_MS = 10_000
 const WARM_UP_MS = 10_000
 /** Without faults, an event that an outbox may have gets at least this long. */
 const POLL_MS = 30_000
-const CALM = { inputs: 40, rate: 20, countEveryMs: 25 }
+const FAULT_FREE = { inputs: 40, rate: 20, countEveryMs: 25 }
 
 const ALL_RESULTS = 'Name only results that every input has, and let each of them have the id'
 
 /** `resultsEach` is the least number of results that an input had. */
-export type Calm = ServiceRecord['calm'] & { readonly resultsEach: number; readonly doubt?: Doubt }
+export type FaultFree = ServiceRecord['calm'] & { readonly resultsEach: number; readonly doubt?: Doubt }
 
 /** Rejects with UsageError APP_NOT_STARTED if the service keeps exiting, or never connects. */
-export async function runCalmPhase(service: ServiceTest, onWait: (what: string) => void): Promise<Calm> {
+export async function runFaultFreePhase(service: ServiceTest, onWait: (what: string) => void): Promise<FaultFree> {
   const { app, feed, signal } = service
   const { scenario } = app
   const over = new AbortController()
@@ -54,15 +54,15 @@ export async function runCalmPhase(service: ServiceTest, onWait: (what: string) 
         'Check that it reads the setting to which --app gives that address.',
       )
     onWait('trying the service without faults')
-    const calm = await tryWithoutFaults(service)
-    if (calm.doubt === undefined) app.rankedPoints = await learnRanks(app)
+    const faultFree = await tryWithoutFaults(service)
+    if (faultFree.doubt === undefined) app.rankedPoints = await learnRanks(app)
     feed.rate = scenario.rate
     onWait('waiting for the first commit of the service')
-    if (calm.doubt === undefined)
+    if (faultFree.doubt === undefined)
       await app.awaitFirstCommit({ withinMs: scenario.recoveryMs ?? SLOWEST_COMMIT_MS, signal })
     signal.throwIfAborted()
-    app.trails.isCalm = false
-    return calm
+    app.trails.isFaultFree = false
+    return faultFree
   } finally {
     over.abort()
   }
@@ -95,19 +95,19 @@ async function failOnErrors(service: ServiceTest, signal: AbortSignal): Promise<
 async function startListeners(service: ServiceTest): Promise<void> {
   const { app, signal } = service
   const { instances, scenario } = app
-  const patience = patienceWith(
+  const readyTimeout = readyTimeoutWith(
     instances.map(({ name }) => ({ name, address: LOOPBACK })),
     { lastLines: async ({ name }) => app.named(name)?.server.lastLines() ?? [] },
     { deadlineMs: scenario.recoveryMs ?? START_MS },
   )
   await Promise.all(instances.map((each) => each.start()))
   const deaf = () => instances.find(({ listens }) => !listens)
-  await until({ withinMs: Infinity, signal }, async () => deaf() === undefined || (await patience.leftMs()) <= 0)
-  service.start = { consumers: instances.length, timeMs: patience.waitedMs }
+  await until({ withinMs: Infinity, signal }, async () => deaf() === undefined || (await readyTimeout.leftMs()) <= 0)
+  service.start = { consumers: instances.length, timeMs: readyTimeout.waitedMs }
   if (deaf() === undefined) return
   throw refusal(
     service,
-    `within ${formatDurationMs(Math.round(patience.allowedMs))}, ${deaf()?.name} did not listen on its {port}`,
+    `within ${formatDurationMs(Math.round(readyTimeout.allowedMs))}, ${deaf()?.name} did not listen on its {port}`,
     `It must take plain HTTP on ${LOOPBACK}. If it is only slow, give --recovery-time 10m.`,
   )
 }
@@ -179,16 +179,16 @@ async function awaitFirstResults(service: ServiceTest): Promise<Doubt | undefine
   )
 }
 
-export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
+export async function tryWithoutFaults(service: ServiceTest): Promise<FaultFree> {
   const { app, feed, signal } = service
   const { ledger } = feed
   const afterId = ledger.newestId
-  const goal = ledger.inputs.size + CALM.inputs
+  const goal = ledger.inputs.size + FAULT_FREE.inputs
   // The first inputs also waited for the service's start, so their delays count only until better ones are known.
   adaptQuietTime(service)
   ledger.slowestMs = 0
-  feed.rate = Math.max(app.scenario.rate, CALM.rate)
-  await until({ withinMs: Infinity, everyMs: CALM.countEveryMs, signal }, () => ledger.inputs.size >= goal)
+  feed.rate = Math.max(app.scenario.rate, FAULT_FREE.rate)
+  await until({ withinMs: Infinity, everyMs: FAULT_FREE.countEveryMs, signal }, () => ledger.inputs.size >= goal)
   feed.rate = 0
   const sent = () => [...ledger.inputs.values()].filter(({ id }) => id > afterId)
   const mayBePolled = mayHaveOutbox(app.scenario) && app.scenario.settings['quiet'] === 'auto'
@@ -214,22 +214,22 @@ export async function tryWithoutFaults(service: ServiceTest): Promise<Calm> {
       ),
     }
   }
-  const calm = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
-  ledger.usualResults = Math.max(1, calm.resultsEach)
-  if (calm.resultsEach > 1 && service.forbidsDuplicates)
+  const faultFree = { inputs: counts.length, handled: counts.filter(Boolean).length, resultsEach: Math.min(...counts) }
+  ledger.usualResults = Math.max(1, faultFree.resultsEach)
+  if (faultFree.resultsEach > 1 && service.forbidsDuplicates)
     throw new UsageError(
       'NOT_TOGETHER',
-      `duplicates are forbidden, but each input has at least ${calm.resultsEach} results even without a fault`,
+      `duplicates are forbidden, but each input has at least ${faultFree.resultsEach} results even without a fault`,
       {
         hint: 'If the instances are meant to share the inputs, give them one group or queue. Otherwise let ordeal read only one result of each input.',
       },
     )
-  if (calm.handled === calm.inputs) return calm
+  if (faultFree.handled === faultFree.inputs) return faultFree
   const lacking = lackingText(ledger, afterId)
   if (lacking !== undefined)
-    return { ...calm, doubt: because('no-results', `without any fault, ${lacking}`, ALL_RESULTS) }
-  const sentence = `without any fault, ${calm.inputs - calm.handled} of ${calm.inputs} inputs had no result`
-  return { ...calm, doubt: because('no-results', sentence) }
+    return { ...faultFree, doubt: because('no-results', `without any fault, ${lacking}`, ALL_RESULTS) }
+  const sentence = `without any fault, ${faultFree.inputs - faultFree.handled} of ${faultFree.inputs} inputs had no result`
+  return { ...faultFree, doubt: because('no-results', sentence) }
 }
 
 function adaptQuietTime({ app, feed }: ServiceTest): void {
