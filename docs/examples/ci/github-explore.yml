@@ -9,7 +9,7 @@ permissions:
   contents: read
 jobs:
   explore:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-26.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5

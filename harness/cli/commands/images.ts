@@ -6,9 +6,11 @@
 import { table } from '../../../reports/text/table.ts'
 import type { ImageRecipe } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import { imageRows, recipesToBuild } from '../../execute/machine/image-recipes.ts'
+import { imageRows, imagesNamed, type ListedImage } from '../../execute/machine/image-recipes.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
 import { buildImage } from '../../runtime/docker/images/build-image.ts'
+import { getImage } from '../../runtime/docker/images/get-image.ts'
+import { imagePolicy, mayPull } from '../../runtime/docker/images/image-policy.ts'
 import { type Renewed, renewImages } from '../../runtime/docker/images/renew-images.ts'
 import { EXIT } from '../exit-codes.ts'
 import { BuildLog } from '../terminal/build-log.ts'
@@ -19,29 +21,35 @@ import type { StatusLine } from '../terminal/status-line.ts'
 /** Without a terminal, progress is printed only once in this interval, because a build takes minutes. */
 const PLAIN_INTERVAL_MS = 30_000
 
-const OF_ONE_IMAGE = ['TOOL_MISSING', 'IMAGE_PREPARE_FAILED', 'IMAGE_BUILD_FAILED']
+const OF_ONE_IMAGE = ['TOOL_MISSING', 'IMAGE_PREPARE_FAILED', 'IMAGE_BUILD_FAILED', 'IMAGE_MISSING']
 
 export type BuildFlags = { readonly fresh?: boolean }
 
 /**
- * Builds the missing images, always including the helper images. Without names, it builds the default version of every
- * system. With `fresh`, it also rebuilds existing images and prints which packages changed.
+ * Gets the missing images as a run would, always including the helper images. Without names, it gets the default version of every
+ * system. With `fresh`, it builds them all anew, and prints which packages changed.
  */
 export async function buildImages(names: readonly string[], { fresh = false }: BuildFlags = {}): Promise<number> {
-  const recipes = recipesToBuild(names)
+  const images = imagesNamed(names)
   const { docker } = await connectEngine()
   await interruptible(
-    async ({ status, signal, onMessage }) => {
+    async (terminal) => {
+      const { status, signal, onMessage } = terminal
       const log = await BuildLog.open()
       const options = { onProgress: showingOn(status, log), signal }
       const show = (result: string): void => {
         status.clear()
         print(result)
       }
+      const get = async (image: ListedImage): Promise<string> => {
+        const build = (): Promise<string> => buildImage(docker, recipeOf(image), options)
+        // The user has asked for the image, so `never` does not forbid its build.
+        return mayPull(imagePolicy()) ? (await getImage(docker, image, terminal, build)).reference : build()
+      }
+      const onRenewed = (one: Renewed): void => show(renewedText(one))
       try {
-        if (fresh) await renewImages(docker, recipes, { ...options, onRenewed: (one) => show(renewedText(one)) })
-        else
-          await buildEach(recipes, async (recipe) => show(`${await buildImage(docker, recipe, options)}\n`), onMessage)
+        if (fresh) await renewImages(docker, images.map(recipeOf), { ...options, onRenewed })
+        else await getEach(images, async (image) => show(`${await get(image)}\n`), onMessage)
       } catch (error) {
         status.clear()
         // Keep the log of a failed build, unless the user interrupted it.
@@ -56,23 +64,28 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
   return EXIT.valid
 }
 
+function recipeOf(image: ListedImage): ImageRecipe {
+  return (image.fallback ?? image).recipe
+}
+
 /**
  * Goes on after an image that cannot be built, since each system needs other tools, and then throws the first error. The
  * helper image comes first. If that fails, the fault lies with the engine or the base image, which all others need too.
  */
-async function buildEach(
-  recipes: readonly ImageRecipe[],
-  build: (recipe: ImageRecipe) => Promise<void>,
+async function getEach(
+  images: readonly ListedImage[],
+  get: (image: ListedImage) => Promise<void>,
   onMessage: (line: string) => void,
 ): Promise<void> {
   const errors: EnvironmentError[] = []
-  for (const [i, recipe] of recipes.entries()) {
+  for (const [i, image] of images.entries()) {
     try {
-      await build(recipe)
+      await get(image)
     } catch (error) {
       if (i === 0 || !(error instanceof EnvironmentError) || !OF_ONE_IMAGE.includes(error.code)) throw error
       errors.push(error)
-      if (recipes.length > 2) onMessage(`not built: ${recipe.name}:${recipe.version}: ${error.message.split('\n')[0]}`)
+      const { name, version } = recipeOf(image)
+      if (images.length > 2) onMessage(`not built: ${name}:${version}: ${error.message.split('\n')[0]}`)
     }
   }
   if (errors.length > 0) throw errors[0]
@@ -97,6 +110,6 @@ function renewedText({ tag, changes }: Renewed): string {
 export async function listImages(): Promise<number> {
   const { docker } = await connectEngine()
   const rows = await imageRows(docker)
-  print(table(rows.map(({ name, tag, there }) => [name, tag, there ? 'built' : 'not built'])))
+  print(table(rows.map(({ name, tag, state }) => [name, tag, state])))
   return EXIT.valid
 }

@@ -55,9 +55,7 @@ export function addImages(program: Command, ended: Ended): void {
     .description('Builds and lists container images.')
   const build = images
     .command('build')
-    .description(
-      'Builds the images that the container engine lacks from packages. Only their Debian base may be pulled.',
-    )
+    .description('Pulls or builds the images that the container engine lacks, as a run would.')
     .argument('[names...]', 'such as etcd or etcd:3.5.16 (default: the default version of every system)')
     .option('--fresh', 'also rebuild images that are there, with the newest packages, and list what changed')
     .action(async (names, options) => ended(await (await import('../commands/images.ts')).buildImages(names, options)))

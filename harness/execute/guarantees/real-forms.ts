@@ -141,10 +141,17 @@ export class RealForms {
     const next = unfinished?.form ?? first
     if (next === undefined || this.#toRepeatAlone.some(mayBefallAll)) return this.#nextAlone()
     if (!this.#hasCapacityFor(next)) return undefined
-    const open = unfinished ?? (await this.#open(next))
+    const open = unfinished ?? (await this.#open(next).catch((error: unknown) => this.#stopWith(error)))
+    if (open === undefined) return undefined
     this.#latest = open
     open.begun += 1
     return { open, label: `${formName(next.spec)}${repeat === 1 ? '' : ` ${open.begun}/${repeat}`}` }
+  }
+
+  /** No further attempt begins, and `run` throws the error once those under way have ended. */
+  #stopWith(error: unknown): undefined {
+    this.#firstError ??= error
+    this.#isStopped = true
   }
 
   #nextAlone(): Turn | undefined {
@@ -232,11 +239,7 @@ export class RealForms {
   *#conclude({ turn, tries: last, error }: EndedTurn): Generator<FormResult> {
     const { repeat, stopOnViolation } = this.#options
     const { attempts, begun } = turn.open
-    if (error !== undefined) {
-      this.#firstError ??= error
-      this.#isStopped = true
-      return
-    }
+    if (error !== undefined) return this.#stopWith(error)
     const tries = [...(turn.earlier?.tries ?? []), ...last]
     // A try's own file would otherwise fail a build that collects every junit.xml.
     for (const { folder, record } of turn.earlier === undefined ? [] : tries.slice(0, -1))

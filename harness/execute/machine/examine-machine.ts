@@ -86,10 +86,11 @@ async function engineFindings(tryKernel: () => Promise<KernelRefusals>): Promise
   const { engine: name, apiVersion, kernel, architecture } = engine.facts
   const found: MachineFinding = { state: 'good', what: `${name}, API ${apiVersion}, kernel ${kernel}, ${architecture}` }
   const rows = await imageRows(engine.docker)
-  const hasLinksImage = rows.some(({ name: image, there }) => there && image === LINKS_IMAGE.name)
+  const hasLinksImage = rows.some(({ name: image, state }) => state === 'built' && image === LINKS_IMAGE.name)
   const refusals = hasLinksImage ? await tryKernel() : undefined
   const links = refusals ? linkFindings(refusals) : [NOT_TRIED]
-  const isDiskTried = hasLinksImage && rows.some(({ name: image, there }) => there && image === DISK_IMAGE.name)
+  const isDiskTried =
+    hasLinksImage && rows.some(({ name: image, state }) => state === 'built' && image === DISK_IMAGE.name)
   const disks = diskFinding(refusalByKind(engine.traits) ?? refusals?.disk, isDiskTried)
   return [
     found,
@@ -120,7 +121,7 @@ function diskFinding(refusal: string | undefined, isTried: boolean): MachineFind
 }
 
 function imageFindings(rows: readonly ImageRow[]): readonly MachineFinding[] {
-  const present = rows.filter(({ there }) => there).map(({ name }) => name)
+  const present = rows.filter(({ state }) => state !== 'not built').map(({ name }) => name)
   const has: MachineFinding[] = present.length === 0 ? [] : [{ state: 'good', what: `images: ${present.join(', ')}` }]
   const { mode, mirror } = imagePolicy()
   if (mode !== 'never') {

@@ -1,12 +1,13 @@
-/** Lists the images that ordeal can build, and finds out which of them the engine has. */
+/** Lists the images that ordeal can build or pull, and finds out which of them the engine has. */
 import { SYSTEMS } from '../../../systems/index.ts'
-import type { ImageRecipe } from '../../contracts/container-system.ts'
+import type { ContainerSystem, ImageRecipe } from '../../contracts/container-system.ts'
 import { hasImages } from '../../contracts/system.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { DISK_IMAGE } from '../../runtime/docker/images/disk-image.ts'
 import { EVENTBRIDGE_IMAGE } from '../../runtime/docker/images/eventbridge-image.ts'
+import { chosenWays, findImage } from '../../runtime/docker/images/get-image.ts'
+import { imagePolicy } from '../../runtime/docker/images/image-policy.ts'
 import { imageTag } from '../../runtime/docker/images/image-tag.ts'
-import { imageExists } from '../../runtime/docker/images/images.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
 import { RUNNER, runnerImage } from '../../runtime/docker/images/runner-image.ts'
 import { missingTools } from '../../runtime/host/tools.ts'
@@ -16,42 +17,61 @@ const HELPERS: readonly ImageRecipe[] = [LINKS_IMAGE]
 
 const CONTAINER_SYSTEMS = SYSTEMS.filter(hasImages)
 
+/** If `recipe` needs a tool that this machine lacks, `fallback` is the version that a run would build instead. */
+export type ListedImage = {
+  readonly title: string
+  readonly recipe: ImageRecipe
+  readonly published?: string | undefined
+  readonly fallback?: ListedImage
+}
+
+function ofVersion(system: ContainerSystem, version: string): ListedImage {
+  return { title: `${system.name} ${version}`, recipe: system.image(version), published: system.vendorImage?.(version) }
+}
+
+function ownImage(recipe: ImageRecipe): ListedImage {
+  return { title: recipe.name, recipe }
+}
+
 /**
- * Returns the recipes by the names that `ordeal images build` takes, such as 'etcd:3.5.16', or 'etcd' for the default
+ * Returns the images by the names that `ordeal images build` takes, such as 'etcd:3.5.16', or 'etcd' for the default
  * version.
  */
-function recipesByName(names: readonly string[] = []): ReadonlyMap<string, ImageRecipe> {
-  const recipes = new Map<string, ImageRecipe>()
+function imagesByName(names: readonly string[] = []): ReadonlyMap<string, ListedImage> {
+  const images = new Map<string, ListedImage>()
   for (const system of CONTAINER_SYSTEMS) {
-    for (const version of system.versions) recipes.set(`${system.name}:${version}`, system.image(version))
-    const usual = system.image(system.versions[0] ?? '')
-    const fallback = missingTools(usual.prepare?.tools ?? []).length > 0 && system.fallbackVersion
-    recipes.set(system.name, fallback ? system.image(fallback) : usual)
+    for (const version of system.versions) images.set(`${system.name}:${version}`, ofVersion(system, version))
+    const usual = ofVersion(system, system.versions[0] ?? '')
+    const fallback = missingTools(usual.recipe.prepare?.tools ?? []).length > 0 && system.fallbackVersion
+    images.set(system.name, fallback ? { ...usual, fallback: ofVersion(system, fallback) } : usual)
   }
-  for (const helper of [...HELPERS, DISK_IMAGE, EVENTBRIDGE_IMAGE]) recipes.set(helper.name, helper)
-  if (names.includes(RUNNER)) recipes.set(RUNNER, runnerImage())
-  return recipes
+  for (const helper of [...HELPERS, DISK_IMAGE, EVENTBRIDGE_IMAGE]) images.set(helper.name, ownImage(helper))
+  if (names.includes(RUNNER)) images.set(RUNNER, ownImage(runnerImage()))
+  return images
 }
 
-/** Returns the helper images and the named recipes. Without names, it returns the default version of every system. */
-export function recipesToBuild(names: readonly string[]): readonly ImageRecipe[] {
-  const known = recipesByName(names)
-  const wanted = (names.length === 0 ? CONTAINER_SYSTEMS.map(({ name }) => name) : names).map((name) => {
-    const recipe = known.get(name)
-    if (recipe === undefined) throw unknownName('UNKNOWN_IMAGE', 'image', name, [...new Set([...known.keys(), RUNNER])])
-    return recipe
+/** Returns the helper images and the named ones. Without names, it returns the default version of every system. */
+export function imagesNamed(names: readonly string[]): readonly ListedImage[] {
+  const known = imagesByName(names)
+  const wanted = names.length === 0 ? CONTAINER_SYSTEMS.map(({ name }) => name) : names
+  return [...new Set([...HELPERS.map(({ name }) => name), ...wanted])].map((name) => {
+    const image = known.get(name)
+    if (image === undefined) throw unknownName('UNKNOWN_IMAGE', 'image', name, [...new Set([...known.keys(), RUNNER])])
+    return image
   })
-  return [...new Set([...HELPERS, ...wanted])]
 }
 
-export type ImageRow = { readonly name: string; readonly tag: string; readonly there: boolean }
+/** `tag` names the image that the engine has, or else the one that ordeal would build. */
+export type ImageRow = { readonly name: string; readonly tag: string; readonly state: 'built' | 'pulled' | 'not built' }
 
-export async function imageRows(docker: Parameters<typeof imageExists>[0]): Promise<readonly ImageRow[]> {
-  const rows = [...recipesByName()].filter(([name]) => name.includes(':') || !isSystem(name))
+export async function imageRows(docker: Parameters<typeof findImage>[0]): Promise<readonly ImageRow[]> {
+  const rows = [...imagesByName()].filter(([name]) => name.includes(':') || !isSystem(name))
   return Promise.all(
-    rows.map(async ([name, recipe]) => {
-      const tag = imageTag(recipe)
-      return { name, tag, there: await imageExists(docker, tag) }
+    rows.map(async ([name, image]): Promise<ImageRow> => {
+      const tag = imageTag(image.recipe)
+      const found = (await findImage(docker, chosenWays(image, imagePolicy()))) ?? (await findImage(docker, image))
+      if (found === undefined) return { name, tag, state: 'not built' }
+      return { name, tag: found.reference, state: found.reference === tag ? 'built' : 'pulled' }
     }),
   )
 }

@@ -37,11 +37,11 @@ export const tryClocks: () => Promise<EngineRefusals> = trialOfEngine(
   (error) => ({ clocks: `the trial of a clock helper failed: ${messageOf(error)}` }),
 )
 
-/** Tests whether the engine's kernel lets the launcher stop a thread at a log line. */
+/** Tests whether the engine and its kernel let the launcher stop a thread at a log line. */
 export const tryLauncher: () => Promise<EngineRefusals> = trialOfEngine(
   'launcher',
   async (docker, kind) => {
-    const { checkLauncher } = await import('./lines/launchers.ts')
+    const { checkLauncher } = await import('./lines/try-launcher.ts')
     const lines = await checkLauncher(docker, kind)
     return lines === undefined ? {} : { lines }
   },

@@ -72,6 +72,12 @@ export class NodeContainer extends GenericContainer {
     return program === undefined ? this : this.withEntrypoint([program]).withCommand(rest)
   }
 
+  /** Adds the security option that sets an SELinux level. `withRights` must come first, because it replaces those options. */
+  withLevel(level: string | undefined): this {
+    if (level !== undefined) this.hostConfig.SecurityOpt = [...(this.hostConfig.SecurityOpt ?? []), level]
+    return this
+  }
+
   /** Restricts the container to these rights. Without any, it keeps the engine's defaults. */
   withRights(rights: ContainerRights | undefined): this {
     if (rights === undefined) return this

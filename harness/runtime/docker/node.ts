@@ -196,6 +196,7 @@ async function startServer(
     // Podman and some images set a proxy, through which traffic between nodes would bypass every partition.
     .withEnvironment({ NO_PROXY: '*', no_proxy: '*', ...spec.environment })
     .withRights(spec.rights)
+    .withLevel(setting.launchers?.level)
     .withLimits({ ...(spec.memoryLimit !== undefined && { memoryBytes: spec.memoryLimit }), ...setting.limits })
   if (spec.user !== undefined) container.withUser(spec.user)
   const plain = volumes.map(({ name, path }) => ({ Type: 'volume' as const, Source: name, Target: path }))

@@ -16,6 +16,8 @@ export type OneOffCommand = {
    * (`PidMode`), its mounts and its kernel settings.
    */
   readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode' | 'Mounts' | 'VolumesFrom' | 'Sysctls'>
+  /** The security option that sets the container's SELinux level. */
+  readonly level?: string
   /** The time after which the command is killed. */
   readonly deadlineMs: number
 }
@@ -27,14 +29,16 @@ const KEPT_BYTES_MAX = 1 << 20
  * Rejects only if the engine cannot run the command. A command that fails or is killed at the deadline gives a result.
  */
 export async function runOnce(docker: Docker, job: OneOffCommand): Promise<ExecResult> {
-  const { image, labels, command, rights, place } = job
+  const { image, labels, command, rights, place, level = [] } = job
+  const granted = hostRights(rights)
+  const SecurityOpt = granted.SecurityOpt.concat(level)
   const options = {
     Image: image,
     Labels: labels,
     Entrypoint: command.slice(0, 1),
     Cmd: command.slice(1),
     // The output is read from the attached stream, so a copy in the engine's log would only use disk space.
-    HostConfig: { ...hostRights(rights), ...place, LogConfig: { Type: 'none', Config: {} } },
+    HostConfig: { ...granted, SecurityOpt, ...place, LogConfig: { Type: 'none', Config: {} } },
   }
   return withContainer(docker, 'command', options, (container) => runToEnd(container, job.deadlineMs))
 }

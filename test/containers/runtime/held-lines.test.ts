@@ -82,6 +82,10 @@ describeWithEngine('the launcher', () => {
     const container = () => ({ command: COMMAND, environment: {}, dataPaths: ['/data'] })
     const cluster = await startCluster({ ...LISTENER, container }, options)
     onTestFinished(() => cluster.stop())
+    const levelOf = async (name) =>
+      (await docker.getContainer(`ordeal-${options.run}${name}`).inspect()).HostConfig.SecurityOpt.at(-1)
+    expect(await levelOf('-n1')).toMatch(/^label=level:s0:c\d+,c\d+$/)
+    expect(await levelOf('-n1')).toBe(await levelOf('.lines'))
     const skew = { offsetUs: 86_400e6, ratePpm: 0, periodUs: 0 }
     const clock = { port: 'wall-clock', fault: 9, nodes: ['n1'], skew }
     await cluster.ports.perform({ ...clock, do: 'set' })

@@ -42,6 +42,7 @@ export type ComposeService = Open<{
   restart: string
   healthcheck: Open<{ test: readonly string[]; disable: boolean }>
   network_mode: string
+  security_opt: readonly string[]
   networks: Named<Open<{ aliases: readonly string[]; ipv4_address: string }> | null>
   links: readonly string[]
   ports: readonly Open<{ target: number; published: string; protocol: string }>[]

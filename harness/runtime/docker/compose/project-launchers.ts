@@ -31,7 +31,11 @@ export function withLaunchers(config: ComposeConfig, commands: Commands, launche
     const own = commands.get(name)
     if (own === undefined) return [name, service] as const
     const entrypoint = launchers.commandOf(name, own).map((word) => escaped(word))
-    return [name, { ...service, entrypoint, command: [], volumes: [...(service.volumes ?? []), mount] }] as const
+    const mounts = [...(service.volumes ?? []), mount]
+    const { security_opt: options = [] } = service
+    // A service that chooses its own labels keeps them.
+    const security_opt = options.some((option) => option.startsWith('label')) ? options : [...options, launchers.level]
+    return [name, { ...service, entrypoint, command: [], volumes: mounts, security_opt }] as const
   })
   const volumes = { ...config.volumes, [VOLUME]: { name: Source, external: true } }
   return { ...config, services: Object.fromEntries(services), volumes }

@@ -41,15 +41,30 @@ export function chosenWays(wanted: WantedImage, { mode }: ImagePolicy): WantedIm
   return mode === 'build' ? { ...wanted, published: undefined } : wanted
 }
 
-/** Throws EnvironmentError IMAGE_MISSING, or the errors of a build. */
-export async function getImage(docker: Docker, wanted: WantedImage, observer: ImageObserver): Promise<FoundImage> {
-  const policy = imagePolicy()
-  const { title, recipe, published } = chosenWays(wanted, policy)
+/** Returns the image if the engine has it. Ordeal's own build comes before the vendor's. */
+export async function findImage(docker: Docker, { recipe, published }: WantedImage): Promise<FoundImage | undefined> {
   const built = recipe && imageTag(recipe)
   if (built && (await imageExists(docker, built))) return { reference: built, name: built }
+  if (published === undefined) return undefined
+  for (const reference of namesOf(published, imagePolicy().mirror))
+    if (await imageExists(docker, reference)) return { reference, name: published }
+  return undefined
+}
+
+/** Throws EnvironmentError IMAGE_MISSING, or the errors of a build. With `build`, the caller shows the build's progress itself. */
+export async function getImage(
+  docker: Docker,
+  wanted: WantedImage,
+  observer: ImageObserver,
+  build?: () => Promise<string>,
+): Promise<FoundImage> {
+  const policy = imagePolicy()
+  const chosen = chosenWays(wanted, policy)
+  const found = await findImage(docker, chosen)
+  if (found !== undefined) return found
+  const { title, recipe, published } = chosen
+  const built = recipe && imageTag(recipe)
   const names = published === undefined ? [] : namesOf(published, policy.mirror)
-  for (const reference of names)
-    if (published && (await imageExists(docker, reference))) return { reference, name: published }
 
   // A user's name without a host may be private to the mirror, and belong to a stranger in the default registry.
   const mayLeaveMirror = (wanted.recipe ?? parseImageName(published ?? '').registry) !== undefined
@@ -71,9 +86,8 @@ export async function getImage(docker: Docker, wanted: WantedImage, observer: Im
 
   observer.onMessage?.(`building the image of ${title} from packages${notPulled ? `, since ${notPulled}` : ''}`)
   const { signal } = observer
-  const tag = await showing(`building ${title}`, observer, (onProgress) =>
-    buildImage(docker, recipe, { onProgress, signal }),
-  )
+  const tag = await (build?.() ??
+    showing(`building ${title}`, observer, (onProgress) => buildImage(docker, recipe, { onProgress, signal })))
   return { reference: tag, name: tag }
 }
 

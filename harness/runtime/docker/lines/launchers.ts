@@ -4,6 +4,7 @@
  *
  *     server <- ordeal-launcher <- socket in the volume -> ordeal-lines <- the engine's attached stream -> LinesPort
  */
+import { createHash } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { addAbortSignal, type Duplex } from 'node:stream'
 import type Docker from 'dockerode'
@@ -12,11 +13,9 @@ import { within } from '../../../contracts/within.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { LogLines } from '../../host/log-lines.ts'
 import { quickRemoval } from '../engine/engine.ts'
-import { OLDER_LINKS } from '../images/links-image.ts'
 import type { Labels } from '../labels.ts'
 import { logFrames } from '../logs/log-frames.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
-import { runOnce } from '../run-once.ts'
 import { LinesPort } from './lines-port.ts'
 
 const FOLDER = '/.ordeal-launcher'
@@ -25,10 +24,14 @@ const SOCKET = `${FOLDER}/socket`
 const READY = '0 ready'
 const START_MS = 30_000
 
-type HelperImage = { readonly image: string; readonly labels: Labels }
-
 /** When `stopped` aborts, the connection ends, upon which the launchers let every write pass. */
-type LauncherPlace = HelperImage & { readonly docker: Docker; readonly prefix: string; readonly stopped: AbortSignal }
+type LauncherPlace = {
+  readonly docker: Docker
+  readonly image: string
+  readonly labels: Labels
+  readonly prefix: string
+  readonly stopped: AbortSignal
+}
 
 type LauncherOptions = { readonly ports?: readonly PortName[]; readonly onWarning?: (line: string) => void }
 
@@ -36,12 +39,15 @@ export class Launchers {
   readonly port: LinesPort
   /** Each server needs this mount. */
   readonly mount: Docker.MountSettings
+  /** Each server needs this security option too. */
+  readonly level: string
   readonly #stream: Duplex
   readonly #lost = new AbortController()
 
   private constructor(stream: Duplex, volume: string, warn: (line: string) => void) {
     this.#stream = stream
     this.port = new LinesPort((message) => stream.write(`${message}\n`), warn)
+    this.level = selinuxLevel(volume)
     this.mount = { Type: 'volume', Source: volume, Target: FOLDER, ReadOnly: true }
   }
 
@@ -56,6 +62,7 @@ export class Launchers {
     if (ports?.includes('lines') !== true) return undefined
     const name = `${prefix}.lines`
     await docker.createVolume({ Name: name, Labels: { ...labels } })
+    const rights = hostRights(CONTAINER_KINDS.lines)
     const container = await docker.createContainer({
       name,
       Image: image,
@@ -66,7 +73,8 @@ export class Launchers {
       StdinOnce: true,
       ...quickRemoval(docker),
       HostConfig: {
-        ...hostRights(CONTAINER_KINDS.lines),
+        ...rights,
+        SecurityOpt: [...rights.SecurityOpt, selinuxLevel(name)],
         Mounts: [{ Type: 'volume', Source: name, Target: FOLDER }],
         NetworkMode: 'none',
         LogConfig: { Type: 'none', Config: {} },
@@ -114,18 +122,14 @@ export class Launchers {
   }
 }
 
+/** SELinux refuses a connection between containers of different levels, and an engine draws two of 1 024 categories for each. */
+function selinuxLevel(name: string): string {
+  const digest = createHash('sha256').update(name).digest()
+  return `label=level:s0:c${digest.readUInt16BE(0) % 512},c${512 + (digest.readUInt16BE(2) % 512)}`
+}
+
 function failure(why: string): EnvironmentError {
   return new EnvironmentError('LAUNCHER_FAILED', `the helper that holds threads at log lines failed: ${why}`, {
     hint: 'Check that nothing else removes the containers of the run, and run it again.',
   })
-}
-
-/** Runs the launcher's own check in a temporary container, and resolves with the reason if it fails. */
-export async function checkLauncher(docker: Docker, kind: HelperImage): Promise<string | undefined> {
-  if (OLDER_LINKS.includes(kind.image))
-    return 'the older helper image has no launcher, so load or build the current image links'
-  const job = { command: [PROGRAM, '--check'], rights: CONTAINER_KINDS.lines, deadlineMs: START_MS }
-  const { exitCode, stderr } = await runOnce(docker, { ...kind, ...job, place: { NetworkMode: 'none' } })
-  if (exitCode === 0) return undefined
-  return stderr.replace('ordeal-launcher: ', '').trim() || `the launcher's check ended with exit code ${exitCode}`
 }

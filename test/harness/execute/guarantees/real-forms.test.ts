@@ -224,3 +224,12 @@ it('settles a doubted stall alone before other forms meet it', async () => {
   const resultOf = ({ atOnce }) => (atOnce > 1 ? { ...MISSED, triesMax: 1, stall: { status: 'doubted' } } : found)
   expect((await ran(FORMS, { jobs: 3 }, resultOf)).attempts.map(({ atOnce }) => atOnce)).toEqual([3, 3, 3, 1, 1, 1])
 })
+
+it('keeps the findings of the running jobs if the image of a further form cannot be had', async () => {
+  const failure = new EnvironmentError('IMAGE_BUILD_FAILED', 'planted')
+  getImages.mockResolvedValueOnce({ image: 'id' }).mockRejectedValueOnce(failure)
+  const [first] = FORMS
+  const forms = [first, { ...first, spec: { ...first.spec, image: 'other' } }]
+  const { ended, error } = await ran(forms, { jobs: 2 }, () => ({ verdict: 'invalid', outcome: 'violated' }))
+  expect([ended.map(({ json }) => json[0][0].verdict), error]).toEqual([['invalid'], failure])
+})
