@@ -60,8 +60,9 @@ export function junitReport(record: RunRecord, planFile?: PlanFile): string {
   const { scenario } = record
   const liveness = livenessRow(record)?.description
   const seed = String(scenario.seed)
+  const commit = record.test?.commit
   const values = { totals, ...record.versions, seed, replay: record.replay, ...(liveness && { liveness }) }
-  const properties = Object.entries(values)
+  const properties = Object.entries({ ...values, ...(commit && { commit }) })
   const unchecked = (record.notChecked ?? []).map((text) => `Not checked: ${text}`)
   const remarks = [...crashLines(record), ...unchecked, ...serviceRemarks(record)]
   const lines = [

@@ -18,6 +18,7 @@ import { subjectsOf } from './check-subjects.ts'
 import { count, counted, listed, seconds } from './format.ts'
 import { withoutClientsText } from './nodes-called.ts'
 import { plansText } from './plan-steps.ts'
+import { clipped } from './visible.ts'
 
 /** Each verdict has a symbol, so that it never depends on colour alone. */
 export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = {
@@ -44,6 +45,15 @@ export function runFacts(record: RunRecord): readonly string[] {
     ...(plans === undefined ? [] : [plans]),
     `seed ${scenario.seed}`,
   ]
+}
+
+/** Returns the user's name for the run and its commit, or as many of the two as are known. */
+export function testFacts({ test: { name, commit } = {} }: Pick<RunRecord, 'test'>): readonly string[] {
+  return [...(name ? [clipped(name, 120)] : []), ...commitFacts(commit)]
+}
+
+export function commitFacts(commit: string | undefined): readonly string[] {
+  return commit ? [`commit ${clipped(commit.replace(/^([\da-f]{8})[\da-f]+$/, '$1'), 40)}`] : []
 }
 
 /**

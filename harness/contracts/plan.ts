@@ -20,6 +20,8 @@ export type PlanOptions = {
   readonly summary?: string
   /** The length of the main phase, unless `--time` gives another. */
   readonly time?: Time
+  /** How many nodes the plan needs. The cluster has so many, unless `--nodes` gives more. */
+  readonly nodes?: number
   /** How late a step may begin before the run's verdict becomes unknown. The default is 2 s. */
   readonly tolerance?: Time
   /** Your own fault types, which the plan's steps can then use by name. */
@@ -46,7 +48,7 @@ export function plan(
   steps: ((t: Verbs) => PlanScript) | readonly StepInput[] | PlanInput,
   options: PlanOptions = {},
 ): Plan {
-  refuseUnknown('plan()', options, { name: 1, summary: 1, time: 1, tolerance: 1, families: 1, uses: 1 })
+  refuseUnknown('plan()', options, { name: 1, summary: 1, time: 1, nodes: 1, tolerance: 1, families: 1, uses: 1 })
   const place = callerOf(plan)
   refuseAsync(steps, place)
   const isMapping = new Written(steps).isMapping

@@ -37,6 +37,7 @@ import { LOG_SCHEMA } from '../workloads/log-schema.ts'
 import { retiring } from '../workloads/retiring.ts'
 import { beginClientCheck } from './check-new-client.ts'
 import { budgetOf, checkersOf, checkRun, raftLogOf } from './checkers-of-run.ts'
+import { testOf } from './ci-variables.ts'
 import { ClientObserver } from './clients/client-observer.ts'
 import { withProducers } from './clients/producers.ts'
 import { createLog } from './declare-ahead.ts'
@@ -162,7 +163,13 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 4. Make the record.
   const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const all = { ...findings, versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() }
+  const all = {
+    ...findings,
+    ...testOf(progress),
+    versions,
+    ...(warnings.length > 0 && { warnings }),
+    ...progress.timings(),
+  }
   return withQuotedLogs({ record: makeRecord(all, history), history, directory })
 }
 

@@ -3,6 +3,8 @@
  * handlers, so the command line, vitest and programs each pass an observer of their own.
  */
 export type Observer = {
+  /** The user's name for this run, such as that of its cell in a suite. */
+  readonly testName?: string
   /** Aborting this signal ends the work. Its clusters are removed, and it rejects with the signal's reason. */
   readonly signal?: AbortSignal
   /**

@@ -6,6 +6,7 @@ import { htmlReport } from '../../reports/html/page.ts'
 import { skippedChecks } from '../../reports/run-sentences.ts'
 import { type FailedReport, REPORT_FILES, type Renderer, writeReports } from '../../reports/write.ts'
 import { writeIndex } from '../../reports/write-index.ts'
+import { demandsOf } from '../plugins/demands.ts'
 import { displayPath } from './display-path.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { Observer } from './observer.ts'
@@ -18,8 +19,10 @@ export function writePasteableReports(
   { directory, record, history }: FinishedRun,
   shownAs?: string,
 ): readonly FailedReport[] {
+  // The page of a suite or of CI is read on another machine, which has not signed the run.
+  const needsTrust = (shownAs ?? record.test?.commit) !== undefined && demandsOf(record.scenario).length > 0
   const page: Renderer = (stored, recorded, logs, folder, hasPlanFile, runLog, sources) =>
-    htmlReport(stored, recorded, logs, shownAs ?? folder, hasPlanFile, runLog, sources, commandOfPages())
+    htmlReport(stored, recorded, logs, shownAs ?? folder, hasPlanFile, runLog, sources, commandOfPages(), needsTrust)
   return writeReports(directory, record, history, { ...REPORT_FILES, [PAGE]: page })
 }
 

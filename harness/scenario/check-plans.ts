@@ -84,6 +84,7 @@ export function rehearsePlans(
   const { scenario, system, families, refusals } = run
   const { hasLeader } = leaderFactsIn(run)
   const plans = withAimedDrawn(run, given, hasLeader).map(withCodeRead)
+  for (const plan of plans) checkSize(plan, scenario.nodes)
   checkCrashPoints(scenario, system, plans)
   const found = new Map<string, FaultFamily>()
   const family = (type: string) => {
@@ -119,6 +120,12 @@ export function rehearsePlans(
     families: [...new Set([...rehearsal.families, ...unrehearsed])].map(family),
     triggers: [...rehearsal.triggers, ...unrehearsedTriggers(rehearsal, hasLeader)],
   }
+}
+
+function checkSize({ name, nodes: needed = 0, definedAt }: FaultPlan, nodes: number): void {
+  if (nodes >= needed) return
+  const hint = `Give --nodes ${needed}. A cluster of your own needs so many in its compose file or its definition.`
+  throw planMistake(definedAt, `the plan '${name}' needs ${needed} nodes, but the cluster has ${nodes}`, hint)
 }
 
 function isPossible(type: string, family: (type: string) => FaultFamily): boolean {

@@ -80,6 +80,11 @@ export function scenarioFromOptions(
   plans: LoadedPlans = new Map(),
   parts: Parts = partsOfOptions(options, own, running),
 ): Scenario {
+  const faultPlans = [...plans.values()].map(({ plan }) => plan)
+  const needed = Math.max(0, ...faultPlans.map(({ nodes = 0 }) => nodes))
+  const isSizedByPlan = needed > 0 && (running ?? options.nodes ?? parts.system.roles) === undefined
+  if (isSizedByPlan)
+    return scenarioFromOptions({ ...options, nodes: String(needed) }, randomSeed, own, running, plans, parts)
   const isKept = options.keepsSize === true ? !parts.system.configuration?.isSizedByFile : options.keepsSize
   const nodes = !(isKept || running || options.nodes) && statedBy(parts.system, options).nodes?.value
   if (nodes)
@@ -90,7 +95,6 @@ export function scenarioFromOptions(
       if (!(error instanceof UsageError) || (+nodes >= DEFAULTS.nodes && +nodes <= parts.system.nodes.max)) throw error
       return scenarioFromOptions({ ...options, keepsSize: error.message }, randomSeed, own, running, plans, parts)
     }
-  const faultPlans = [...plans.values()].map(({ plan }) => plan)
   const lasting = (length: Length) => uncheckedScenario(options, length, { ...parts, randomSeed, own, running, plans })
   const draft = lasting({ timeMs: duration('time', options.time ?? DEFAULTS.time) })
   // Some settings depend on the run's length, so the scenario is built again once the plans have determined that length.

@@ -27,6 +27,7 @@ import {
   workloadFromOptions,
 } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
+import { testOf } from '../execute/ci-variables.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import { withProject } from '../execute/guarantees/own-project.ts'
 import { checkAccept, type PreparedAttempt, prepareAttempts } from '../execute/guarantees/prepare-attempts.ts'
@@ -285,8 +286,9 @@ async function campaignRunner({ known, ...typed }: Cell['options']): Promise<Cel
       const kept = keepCase(drawn, parts, out, campaignName(drawn), needed)
       const results = withLostWrite(result.results, kept.record.inside?.lostWrite)
       const explained = judged(() => kept.record, results)
+      const record = { ...kept.record, ...testOf(observer), results }
       if (!mayBeLoss || keeps(explained))
-        return { ...explained, folder: withReports({ ...kept, record: { ...kept.record, results } }, root, observer) }
+        return { ...explained, folder: withReports({ ...kept, record }, root, observer) }
       rmSync(kept.directory, { recursive: true, force: true })
       return explained
     },

@@ -76,6 +76,7 @@ export function combine(journals: readonly [SuiteJournal, ...SuiteJournal[]], on
     format: SUITE_FORMAT,
     name: plan.name,
     file: plan.file,
+    ...(plan.identity['commit'] && { commit: plan.identity['commit'] }),
     ...(only && { shard: only }),
     ...(startedAt && { startedAt }),
     ...(plan.leftOut && { leftOut: plan.leftOut }),

@@ -4,7 +4,9 @@ import type { CellDefinition } from './option-types.generated.ts'
 
 export type { CellDefinition }
 
-type PlanSettings = Pick<PlanOptions, 'summary' | 'time' | 'tolerance'> & { readonly families?: readonly string[] }
+type PlanSettings = Pick<PlanOptions, 'summary' | 'time' | 'nodes' | 'tolerance'> & {
+  readonly families?: readonly string[]
+}
 
 /** A plan of faults: the result of plan(), or what a YAML plan would contain. */
 export type PlanValue =

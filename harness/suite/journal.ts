@@ -150,6 +150,7 @@ const lineSchema = v.union([
         repeat: v.string(),
         suiteCommand: v.exactOptional(v.string()),
         nextCommand: v.exactOptional(v.string()),
+        needsTrust: v.exactOptional(v.boolean()),
       }),
     ),
     found: v.exactOptional(v.array(v.string())),

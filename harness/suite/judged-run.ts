@@ -48,6 +48,7 @@ import {
 } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
 import type { Anomaly, Verdict } from '../core/verdict.ts'
+import { type Demanding, demandsOf } from '../plugins/demands.ts'
 import { type CheckedRecord, openQuestions } from './open-questions.ts'
 
 const WITNESS_LENGTH = 4_000
@@ -223,7 +224,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
   }))
   const ofRun = diagnosisOf(record, history)
   const diagnosis = (known && diagnosisOf({ ...record, results }, history)) ?? ofRun
-  const repeat = record.replay
+  const repeating = { repeat: record.replay, ...trustFor(record.scenario) }
   if (diagnosis === undefined) {
     const finding = leadFinding(record)
     const headline = finding && { headline: capitalized(clipped(finding.sentence, LONGEST_SENTENCE)) }
@@ -234,7 +235,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
       ...headline,
       cause: whyUnknown(record),
       witness,
-      repeat,
+      ...repeating,
       ...(nextCommand && { nextCommand }),
     }
   }
@@ -260,7 +261,7 @@ export function failureOfRun(record: RunRecord, history: History, known?: KnownA
     headline,
     rows: rows.map(({ label, text }) => ({ label, text: clipped(text, LONGEST_ROW) })),
     witness,
-    repeat,
+    ...repeating,
     ...(nextCommand && { nextCommand }),
   }
 }
@@ -292,5 +293,10 @@ export function failureOfScript(
     // The report's path is left out, because it changes when shards are merged.
     witness: [...diagnosisParagraphs(all), formText(attempts, false, false, []).trimEnd()].join('\n'),
     repeat: record.replay,
+    ...trustFor(plan),
   }
+}
+
+function trustFor(spec: Demanding): Pick<Failure, 'needsTrust'> {
+  return demandsOf(spec).length > 0 ? { needsTrust: true } : {}
 }

@@ -205,7 +205,8 @@ export function runHere(
   observer: Observer,
 ): Promise<CellRun> {
   const runner = cells[cell] as ReadyCell
-  const context = { ...observer, out, root: dirname(out), keeps: (run: JudgedRun) => isKept(run, keeping) }
+  const keeps = (run: JudgedRun): boolean => isKept(run, keeping)
+  const context = { ...observer, testName: runner.name, out, root: dirname(out), keeps }
   return followUp && runner.exploration ? runner.exploration.followUp(followUp, context) : runner.run(seed, context)
 }
 

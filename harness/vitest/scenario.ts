@@ -67,7 +67,7 @@ export function scenario(name: string, given: ScenarioTest = {}, ...further: nev
               (await onAvailableVersion(preparer.prepareOffline(seed), observer)).scenario,
               observer,
             ),
-          run: async (observer) => executeRun(await preparer.prepare(seed), out, observer),
+          run: async (observer) => executeRun(await preparer.prepare(seed), out, { ...observer, testName: name }),
         },
       )
       writeRunReports(finished, observerOfTest(signal))

@@ -54,7 +54,7 @@ export function scenarios(name: string, given: SuiteTest, ...further: never[]): 
             {
               timeoutMs: timeoutOf(cell.options, runner.length, runner.forms),
               getImages: runner.getImages,
-              run: (observer) => runner.run(seed, { ...observer, out }),
+              run: (observer) => runner.run(seed, { ...observer, testName: `${name}: ${cell.name}`, out }),
             },
           )
           if (run.folder !== undefined) indexRuns(out, observerOfTest(signal))

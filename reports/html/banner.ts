@@ -24,6 +24,7 @@ import { capitalized, count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import { LONGEST_ROW } from '../labelled-rows.ts'
+import type { PlanSource } from '../plan-sources.ts'
 import { hasFaults, isPlanInDoubt } from '../plan-steps.ts'
 import {
   againCommand,
@@ -38,6 +39,7 @@ import {
 } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
 import { damagesOf } from '../total-sentences.ts'
+import { withTrust } from '../trusting-command.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import {
   bulletList,
@@ -63,6 +65,7 @@ import { messageFigures } from './message-figures.ts'
 import { outageChartOf } from './outage-chart.ts'
 import { outageFigure, outageSentences } from './outages.ts'
 import { partitionPictures } from './partition-picture.ts'
+import { failedLines } from './plan-source.ts'
 import { risks } from './risks.ts'
 import { serviceFigure, serviceSteps } from './service-steps.ts'
 import { servicesPicture } from './services-picture.ts'
@@ -84,7 +87,13 @@ const HEADLINE: Readonly<Record<Verdict, string>> = {
   unknown: 'Unknown: nothing can be concluded',
 }
 
-type Location = { readonly folder: string | undefined; readonly hasPlanFile: boolean; readonly command: string }
+type Location = {
+  readonly folder: string | undefined
+  readonly hasPlanFile: boolean
+  readonly command: string
+  readonly needsTrust: boolean
+  readonly sources: readonly PlanSource[]
+}
 
 export function banner(
   record: RunRecord,
@@ -92,11 +101,11 @@ export function banner(
   faults: readonly FaultView[],
   colour: BandColour,
   damages: readonly NamedDamage[],
-  { folder, hasPlanFile, command }: Location,
+  { folder, hasPlanFile, command, needsTrust, sources }: Location,
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
-  const typed = (line: string): string => line.replace(/^ordeal(?= )/, () => command)
+  const typed = (line: string): string => (needsTrust ? withTrust(line) : line).replace(/^ordeal(?= )/, () => command)
   const [picture, ...otherPictures] = pictures(record, history, faults, colour, diagnosis).filter(Boolean)
   // With `--nemesis crash-points`, the diagram of the services already marks the cut link.
   const partitions = diagnosis && record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)
@@ -109,6 +118,7 @@ export function banner(
     diagnosis === undefined
       ? html`<p class="lead">${meaning(record)}</p>`
       : cause(record, diagnosis, timings, nextCommand && typed(nextCommand)),
+    failedLines(record, sources),
     anomalyQuote(record),
     diagnosis === undefined && [
       troubleBlocks(record, folder ?? 'FOLDER', typed),

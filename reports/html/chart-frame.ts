@@ -4,7 +4,7 @@
  */
 
 import { type History, nemesisOps } from '../../harness/core/history/history.ts'
-import { isPhaseOp } from '../../harness/core/history/op.ts'
+import { isPhaseOp, phaseName } from '../../harness/core/history/op.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
@@ -46,7 +46,7 @@ export function phasesOf(history: History): readonly Phase[] {
   // Each turn of the epilogue has two marks of its own, whose labels would cover the others.
   const epilogue = marks.findIndex((op) => op.value.phase === 'epilogue')
   const shown = epilogue === -1 ? marks : marks.slice(0, epilogue + 1)
-  return shown.map((op) => ({ name: op.value.phase, atNs: op.time }))
+  return shown.map((op) => ({ name: phaseName(op.value.phase), atNs: op.time }))
 }
 
 /** Returns the kinds of fault that acted, in order of first appearance. Each kind gets a row in the charts. */

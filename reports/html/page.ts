@@ -14,7 +14,7 @@ import { faultViews } from '../fault-view.ts'
 import { dateText } from '../format.ts'
 import type { LogWindow, RunLog } from '../log-window.ts'
 import type { PlanSource } from '../plan-sources.ts'
-import { runFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
+import { runFacts, testFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { banner } from './banner.ts'
 import { SCRIPT } from './browser/script-text.ts'
 import { CHART_STYLE } from './charts/chart-style.ts'
@@ -47,7 +47,7 @@ import { inViews, type PageTab } from './views.ts'
  * `logs` holds the nodes' log lines around the witnesses, if the nodes keep logs. `folder` is the path of the run as a
  * user would type it. `hasPlanFile` says that this folder has a plan.yaml, which the runs of earlier releases lack.
  * `runLog` holds the nodes' log lines for the timeline, and `sources` the text of the plans.
- * `command` has the words that start ordeal in the user's shell.
+ * `command` has the words that start ordeal in the user's shell. With `needsTrust`, the commands on the folder get `--trust-plugins`.
  */
 export function htmlReport(
   record: RunRecord,
@@ -58,18 +58,19 @@ export function htmlReport(
   runLog?: RunLog,
   sources: readonly PlanSource[] = [],
   command = 'ordeal',
+  needsTrust = false,
 ): string {
   const history = isOwnCode(record.scenario) ? withCallers(recorded) : recorded
   const faults = faultViews(record)
   const damages = namedDamages(record, history)
   const colour = bandColours(record)
-  const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${runFacts(record).join(' · ')}`
+  const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${[...testFacts(record), ...runFacts(record)].join(' · ')}`
   const views: readonly PageTab[] = [
     {
       id: 'summary',
       title: 'Summary',
       sections: [
-        banner(record, history, faults, colour, damages, { folder, hasPlanFile, command }),
+        banner(record, history, faults, colour, damages, { folder, hasPlanFile, command, needsTrust, sources }),
         crashPointSection(record),
         findings(record, history, faults, colour, logs),
         logPointSection(record),
@@ -94,7 +95,10 @@ export function htmlReport(
   ]
   return htmlDocument({
     title,
-    brand: ['report', `${record.scenario.name} · ${dateText(record.startedAt)}`],
+    brand: [
+      'report',
+      [record.test?.name ? [] : record.scenario.name, testFacts(record), dateText(record.startedAt)].flat().join(' · '),
+    ],
     styles: stylesOf(record, sources),
     ...inViews(views),
     footer:

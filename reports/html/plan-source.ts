@@ -56,6 +56,20 @@ export function sourceTables(
   })
 }
 
+/** Shows the lines around the first failed assertion, for the first screen. */
+export function failedLines({ results }: Pick<RunRecord, 'results'>, sources: readonly PlanSource[]): Content {
+  const [{ place, timeNs } = { place: undefined, timeNs: 0 }] = assertionsIn(results)
+  const lines = sources.find(({ file }) => file === place?.file)?.lines
+  const line = place?.line
+  if (line === undefined || lines === undefined) return undefined
+  // The headline already has the message.
+  const failure = { message: '', timeNs }
+  const rows = lines.flatMap((text, at) =>
+    Math.abs(at + 1 - line) > AROUND ? [] : row(at + 1, text, [], at + 1 === line ? [failure] : []),
+  )
+  return scrollable('The assertion that failed', html`<table><tbody>${rows}</tbody></table>`, 'plan-source')
+}
+
 function row(
   line: number,
   text: string,
@@ -69,7 +83,8 @@ function row(
     ...(failure ? [`${seconds(failure.timeNs)} ✗ failed`] : []),
   ]
   const when = html`<td class="when">${times.map((time) => html`<div>${time}</div>`)}</td>`
-  const message = failure?.message.split('\n').map((part) => html`<div class="message">${clipped(part, 300)}</div>`)
+  const parts = failure?.message ? failure.message.split('\n') : []
+  const message = parts.map((part) => html`<div class="message">${clipped(part, 300)}</div>`)
   const code = html`<td><code>${clipped(text.replaceAll('\t', '  '), 300)}</code>${message}</td>`
   return html`<tr${failure && html` class="failed"`}>${when}<th scope="row" class="soft">${line}</th>${code}</tr>`
 }

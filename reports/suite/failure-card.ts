@@ -1,8 +1,10 @@
 /** Shows one failure on the page of a suite as its run's report does: a headline, labelled rows, a picture and a command. */
+
 import { quoted } from '../../harness/core/replay-command.ts'
 import { capitalized } from '../format.ts'
 import { definition, details } from '../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../html/markup.ts'
+import { withTrust } from '../trusting-command.ts'
 import { type FailureRow, failureTitle, nextCommandOf } from './rows.ts'
 import { addressOf, linked, outcomeTag } from './run-table.ts'
 
@@ -18,16 +20,18 @@ export function failureCard(row: FailureRow, { number, file, command, picture }:
   ]
   const rows = row.rows.map(({ label, text }) => definition(capitalized(label), text))
   const inProject = row.repeat.replace(/^ordeal(?= )/, () => command)
-  const next = nextCommandOf(row)?.replace(/^ordeal(?= )/, () => command)
+  const onFolder = (line: string): string =>
+    (row.needsTrust ? withTrust(line) : line).replace(/^ordeal(?= )/, () => command)
+  const next = nextCommandOf(row)
   const body = ownLines(
     html`<div class="finding-head">${head}</div>`,
     headline !== undefined && html`<p class="headline">${headline}</p>`,
     html`<dl class="cause">${rows}</dl>`,
-    next !== undefined && commandBox(`next-${number}`, 'Try next', next, folder),
+    next !== undefined && commandBox(`next-${number}`, 'Try next', onFolder(next), folder),
     picture,
     witness !== '' && details('Witness', html`<pre>${witness}</pre>`),
     folder !== undefined &&
-      commandBox(`again-${number}`, 'Run it again from its files', `${command} run ${quoted(folder)}`, folder),
+      commandBox(`again-${number}`, 'Run it again from its files', onFolder(`ordeal run ${quoted(folder)}`), folder),
     commandBox(`repeat-${number}`, `${folder === undefined ? 'Run it again' : 'Or run it'} in your project`, inProject),
   )
   return html`<div class="finding" data-results="${status}" data-seed="${row.seeds.join()}">${body}</div>`

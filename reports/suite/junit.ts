@@ -11,7 +11,10 @@ import { failureText, firstOf, notCheckedLines, secondsOf, seedLabel, suiteTitle
 const SEEDS_LISTED = 100
 
 export function suiteJunit(result: SuiteResult): string {
-  const { file, problems } = result
+  const { file, problems, commit } = result
+  const properties = commit
+    ? [`    <properties><property name="commit" value="${attribute(commit)}"/></properties>`]
+    : []
   const groups = result.cells.map((cell) => ({
     name: cell.name,
     line: cell.line,
@@ -27,6 +30,7 @@ export function suiteJunit(result: SuiteResult): string {
     const className = [result.name, name].map((part) => part.replaceAll('.', '_')).join('.')
     return [
       `  <testsuite name="${attribute(name)}" ${countAttributes(cases)} time="${seconds.toFixed(3)}">`,
+      ...properties,
       ...cases.map((each) => caseLines({ ...each, attributes: { ...each.attributes, file, line } }, className)),
       '  </testsuite>',
     ]

@@ -13,6 +13,7 @@ import { type Content, constantMarkup, html, type Markup, ownLines } from '../ht
 import { STEPPER_SCRIPT } from '../html/script/stepper.ts'
 import { STYLE } from '../html/style.ts'
 import { type Column, table } from '../html/table.ts'
+import { commitFacts } from '../run-sentences.ts'
 import { explorationHeadline } from './exploration/sentences.ts'
 import { failureCard } from './failure-card.ts'
 import { type KeptFiles, PICTURE_STYLES, pictureIfKept } from './failure-picture.ts'
@@ -89,7 +90,7 @@ export function suitePage(result: SuiteResult, { command = 'ordeal', filesOf }: 
     )
   const remarks = remarksOf(result, command)
   return htmlDocument({
-    title: `${suiteTitle(result)} · ${status}`,
+    title: [suiteTitle(result), status, ...commitFacts(result.commit)].join(' · '),
     brand: ['suite', file],
     styles: [STYLE, ...(pictures.size > 0 ? PICTURE_STYLES : []), SUITE_STYLE],
     main: ownLines(

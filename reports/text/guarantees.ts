@@ -13,6 +13,7 @@ import {
   type ScriptRecord,
   STALLED,
 } from '../../harness/core/results/script-record.ts'
+import type { RecordedStep } from '../../harness/core/sequence.ts'
 import type { Anomaly, Verdict } from '../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../diagnosis/raft-diagnosis.ts'
 import { leadFinding } from '../doubt-sentences.ts'
@@ -41,6 +42,7 @@ import {
 } from '../guarantee-cases.ts'
 import { evidenceLine, evidenceOfForms, notTested } from '../guarantee-limits.ts'
 import { VERDICT_SYMBOL, withMonitorsCounted } from '../run-sentences.ts'
+import { withNodeNames } from '../script-roles.ts'
 import { LOG_LINES } from '../server-log.ts'
 import { clipped, LONGEST_SENTENCE, visibleLine } from '../visible.ts'
 
@@ -214,16 +216,24 @@ function attemptLines(
       ),
     ]
   })
-  const linesOf = (facts: readonly Fact[]) =>
-    [...stopped, ...facts.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
-  // If the output is too long, the proofs of proved facts are dropped first, and then the proved facts themselves.
-  const bare = record.facts.map((fact) => (fact.status === 'proved' ? { ...fact, proofs: [] } : fact))
-  const open = record.facts.filter(({ status }) => status !== 'proved')
-  const shown = [record.facts, bare].map(linesOf).find(({ length }) => length <= mostLines) ?? [
-    ...linesOf(open),
-    '  … the report has all facts',
-  ]
-  return shown
+  const facts = record.facts.map((fact) => ({ ...fact, sentence: withNodeNames(record, fact.sentence) }))
+  const open = facts.filter(({ status }) => status !== 'proved')
+  const steps = (record.sequence?.steps ?? []).map((step, i) => stepLine(step, i + 1, paint))
+  const linesOf = (told: readonly string[], shown: readonly Fact[]) =>
+    [...stopped, ...told, ...shown.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
+  // The steps already tell what the proved facts say.
+  const whole = linesOf(steps, steps.length > 0 ? open : facts)
+  return whole.length <= mostLines ? whole : [...linesOf([], open), '  … the report has all facts']
+}
+
+/** A step that is not proved may not have happened, so it is only expected, as on the page. */
+function stepLine(
+  { status, sentence }: RecordedStep,
+  number: number,
+  paint: (code: string, text: string) => string,
+): string {
+  const expected = status === 'proved' ? '' : 'Expected: '
+  return `  ${paint(COLOUR[status], SYMBOL[status])} ${number}. ${expected}${visibleLine(sentence)}`
 }
 
 /** Wraps a long line and indents its continuation lines. */
@@ -241,10 +251,7 @@ function factLines(
 ): readonly string[] {
   const label = status === 'proved' ? kind : status === 'refuted' && kind === 'reached' ? 'missed' : status
   const line = `  ${paint(COLOUR[status], SYMBOL[status])} ${label.padEnd(7)} ${name}: ${visibleLine(sentence)}`
-  if (status === 'proved')
-    return [
-      `${line}${proofs[0] === undefined ? '' : `  [${proofText(proofs[0])}${proofs.length > 1 ? `, +${proofs.length - 1}` : ''}]`}`,
-    ]
+  if (status === 'proved') return [line]
   return [line, ...proofs.slice(0, PROOFS_SHOWN).map((proof) => `      ${proofText(proof)}`)]
 }
 

@@ -219,6 +219,7 @@ function planSchema(): Schema {
   const settings = described(grammar.PLAN_KEYS, {
     summary: TEXT,
     time: TIME,
+    nodes: COUNT,
     tolerance: TIME,
     families: oneOrList({ type: 'string' }),
     drawn: oneOrList({ type: 'string' }),

@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { COMMIT_VARIABLES, WORKSPACE_VARIABLES } from '../../harness/suite/ci-variables.ts'
+import { COMMIT_VARIABLES, WORKSPACE_VARIABLES } from '../../harness/execute/ci-variables.ts'
 import { SHARD_VARIABLES } from '../../harness/suite/shard.ts'
 import { ROOT, sourceFiles } from '../support/source-files.ts'
 

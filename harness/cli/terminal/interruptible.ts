@@ -33,7 +33,9 @@ type Work = {
 }
 
 /** The observer that the command line passes to the application. It shows progress on the status line. */
-export type Terminal = Required<Omit<Observer, 'onBegun' | 'onStarted' | 'onViolation' | 'runsAtOnce' | 'wantsEnd'>> & {
+export type Terminal = Required<
+  Omit<Observer, 'testName' | 'onBegun' | 'onStarted' | 'onViolation' | 'runsAtOnce' | 'wantsEnd'>
+> & {
   readonly status: StatusLine
   close(): Promise<void>
 }

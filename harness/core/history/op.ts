@@ -98,6 +98,11 @@ export type PhaseOp = {
  */
 export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing' | 'epilogue'
 
+/** Returns the name of a phase in results. Histories keep the names under which it was first stored. */
+export function phaseName(phase: RunPhase): string {
+  return phase === 'epilogue' ? 'last checks' : phase
+}
+
 export type Op = ClientOp | FaultOp | PhaseOp
 
 export function isClientOp(op: Op): op is ClientOp {

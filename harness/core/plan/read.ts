@@ -36,6 +36,7 @@ export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, pl
     name,
     ...plan.optional('summary', 'summary', (summary) => summary.text().trim()),
     ...plan.optional('time', 'timeNs', (time) => time.positiveTime()),
+    ...plan.optional('nodes', 'nodes', (nodes) => nodes.integer(1)),
     ...plan.optional('tolerance', 'toleranceNs', (time) => time.time()),
     ...plan.optional('drawn', 'drawn', (drawn) =>
       drawn.items().map((item) => item.text('a fault, such as pause:leader')),

@@ -177,6 +177,8 @@ export type FaultPlan = {
   readonly body: Body
   /** The length of the main phase, unless `--time` gives another. */
   readonly timeNs?: number
+  /** The least number of nodes that the plan needs. */
+  readonly nodes?: number
   readonly toleranceNs?: number
   /** In a plan saved from a run: that run's types of random fault, such as `kill`, or `kill:leader` if aimed at the leader. */
   readonly drawn?: readonly string[]

@@ -21,6 +21,7 @@ export function planText(plan: FaultPlan, { comment, families = [] }: PlanTextOp
   const settings = entries({
     summary: plan.summary,
     time: time(plan.timeNs),
+    nodes: plan.nodes,
     tolerance: time(plan.toleranceNs),
     drawn: plan.drawn,
     families: families.length === 0 ? undefined : families,

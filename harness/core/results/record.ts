@@ -90,6 +90,8 @@ export type RunRecord = {
   /** The versions of ordeal, Node, the system under test, the container engine and the kernel. */
   readonly versions: { readonly [name: string]: string }
   readonly scenario: Scenario
+  /** The name that a suite or a test file gave to this run, and the commit that CI was testing. */
+  readonly test?: { readonly name?: string; readonly commit?: string }
   /** The system's defaults and guarantees, and metadata of the workload and user-defined faults. Records of earlier releases lack it. */
   readonly declared?: Declared
   /** The wall clock time at which the run began, before the cluster was started, in ISO 8601 and UTC. */
@@ -207,6 +209,7 @@ export type RunRecord = {
 /** The fields of a record that come neither from the history nor from the checkers. A run that is judged again keeps them. */
 export const CIRCUMSTANCES = [
   'versions',
+  'test',
   'declared',
   'startedAt',
   'leftOut',

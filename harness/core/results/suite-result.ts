@@ -76,6 +76,8 @@ export type Failure = {
   readonly suiteCommand?: string
   /** The command of the next step. The word FOLDER stands for the run's folder. */
   readonly nextCommand?: string
+  /** If true, the run has code or commands of its own, so another machine repeats it only with `--trust-plugins`. */
+  readonly needsTrust?: boolean
 }
 
 /** A run that reached a verdict. */
@@ -162,6 +164,8 @@ export type SuiteResult = {
   readonly name: string
   /** The path of the suite file, relative to the root of the repository. */
   readonly file: string
+  /** The commit under test, if CI gave one. */
+  readonly commit?: string
   /** The shard that this result covers. It is absent for the result of a whole suite. */
   readonly shard?: Shard
   /** The time at which the first shard began, in ISO 8601. */

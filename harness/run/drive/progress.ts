@@ -1,7 +1,7 @@
 /** Tracks the status that the user sees during a run. It counts ops as they are recorded, in constant time per op. */
 
 import type { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
-import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../../core/history/op.ts'
+import { isClientOp, isPhaseOp, type Op, phaseName, type RunPhase } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import type { Overtime } from './overtime.ts'
 
@@ -96,7 +96,7 @@ export function statusText(status: RunStatus): string {
   const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
   const activity = waitsFor === undefined ? doing : `waiting for ${waitsFor}`
   const seen = isViolated ? ' · violation seen' : ''
-  return `${phase} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`
+  return `${phaseName(phase)} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`
 }
 
 function wholeSeconds(timeNs: number): string {

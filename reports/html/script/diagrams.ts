@@ -4,11 +4,11 @@ import { isFaultOp } from '../../../harness/core/history/op.ts'
 import { arrived, type MessageFate, type TraceRecord } from '../../../harness/core/raft/message.ts'
 import type { InsideSpan } from '../../../harness/core/results/inside-record.ts'
 import type { LogMoment, ScriptRecord } from '../../../harness/core/results/script-record.ts'
+import { membersOf, roleOf, withNodeNames } from '../../script-roles.ts'
 import type { Content } from '../markup.ts'
 import type { ShownMessage } from '../raft/diagram-rows.ts'
 import { logSection, type ShownLog, type ShownLogs } from '../raft/logs.ts'
 import { messageSection } from '../raft/messages.ts'
-import { membersOf, roleOf, withNodeNames } from './roles.ts'
 
 export function scriptLogs(record: ScriptRecord): Content {
   const { T = 0, i = 0 } = record.story.numbers

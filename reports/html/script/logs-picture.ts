@@ -3,12 +3,12 @@ import { type EntryId, isSameId } from '../../../harness/core/raft/message.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { Holding, StepEntry } from '../../../harness/core/sequence.ts'
 import { listed } from '../../format.ts'
+import { aliasOf } from '../../script-roles.ts'
 import { clipped } from '../../visible.ts'
 import { type Content, html, type Markup } from '../markup.ts'
 import { type Column, table } from '../table.ts'
 import type { FrameNode, StepFrame } from './frames.ts'
 import { marksOf, ROLE_WORDS, termClass } from './nodes-picture.ts'
-import { aliasOf } from './roles.ts'
 
 /** The outline is solid if the node's files were searched, and dashed if the rest of the attempt only implies the answer. */
 const HOLDINGS: Readonly<Record<Holding, readonly [look: string, what: string, how: string]>> = {

@@ -16,6 +16,7 @@ import { guessText } from '../../guarantee-cases.ts'
 import type { StepLines } from '../../log-window.ts'
 import type { PlanSource } from '../../plan-sources.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
+import { membersOf, withNodeNames } from '../../script-roles.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
@@ -29,7 +30,6 @@ import { STYLE } from '../style.ts'
 import { type Column, table } from '../table.ts'
 import { scriptLogs, scriptMessages } from './diagrams.ts'
 import { citedOps, resultText } from './history-steps.ts'
-import { membersOf, withNodeNames } from './roles.ts'
 import { scriptBanner, scriptTitle } from './script-banner.ts'
 import { stepLog } from './step-logs.ts'
 import { STEPPER_SCRIPT } from './stepper.ts'
@@ -67,7 +67,7 @@ export function scriptReport(
   // Steps that are drawn from the Raft logs have no times, so only the section of all lines has theirs.
   const ofSteps = record.sequence?.indexes.length === 0 ? logs.slice(1) : []
   const underSteps = ofSteps.map((step) => stepLog('What the nodes logged meanwhile', step, record.plan, history, true))
-  const banner = scriptBanner(record, history, underSteps)
+  const banner = scriptBanner(record, history, underSteps, sources)
   const source =
     sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({

@@ -13,6 +13,8 @@ import { leadFinding } from '../../doubt-sentences.ts'
 import { capitalized, counted } from '../../format.ts'
 import { firstGuess, observationsOf, systemName } from '../../guarantee-cases.ts'
 import { evidenceText } from '../../guarantee-limits.ts'
+import type { PlanSource } from '../../plan-sources.ts'
+import { withNodeNames } from '../../script-roles.ts'
 import { stageTimes } from '../../timings.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { definition, keyFigure, tag, totalFigures, verdictCard } from '../blocks.ts'
@@ -20,9 +22,9 @@ import { confirmationList } from '../confirmation.ts'
 import { crashBlocks } from '../crashes.ts'
 import { anomalyQuote, findingBlocks } from '../doubts.ts'
 import { type Content, html, type Markup, NEWLINE, ownLines } from '../markup.ts'
+import { failedLines } from '../plan-source.ts'
 import { safetySummary } from '../settings.ts'
 import { watchTable } from '../watch-table.ts'
-import { withNodeNames } from './roles.ts'
 import { stepper } from './stepper.ts'
 
 const HEADLINE: Readonly<Record<ScenarioOutcome, string>> = {
@@ -80,7 +82,12 @@ A later leader may overwrite it, or commit it. So after an error, a client must 
 It can read to find out, or retry with an id by which a duplicate is dropped.</p>`
 
 /** `logs` has what the nodes logged during each step. */
-export function scriptBanner(record: ScriptRecord, history: History, logs: readonly Content[]): Markup {
+export function scriptBanner(
+  record: ScriptRecord,
+  history: History,
+  logs: readonly Content[],
+  sources: readonly PlanSource[],
+): Markup {
   const { plan, verdict, upstream, stopped, warnings } = record
   const settings = chosenSettings({ ...plan, ...plan.load }, record.declared).map((setting) => [
     ' ',
@@ -90,10 +97,10 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
   const [headline, meaning] = attemptHeadline(record)
   const [missed, lead] = [whyNotReached(record), leadSentence(record)]
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
-  return verdictCard(verdict, headline, subtitle, [
+  return verdictCard(verdict, withGuarantee(headline, record), subtitle, [
     [
       lead !== undefined && html`<p class="lead">${clipped(lead, LONGEST_SENTENCE)}.</p>`,
-      [anomalyQuote(record), findingBlocks(record), crashBlocks(record), causes(record)],
+      [failedLines(record, sources), anomalyQuote(record), findingBlocks(record), crashBlocks(record), causes(record)],
     ],
     missed !== undefined &&
       html`<p class="lead">${stopped === undefined ? 'Not proved:' : 'The attempt stopped early:'} ${clipped(missed, 800)}</p>`,
@@ -110,6 +117,12 @@ export function scriptBanner(record: ScriptRecord, history: History, logs: reado
     [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
   ])
+}
+
+/** The guarantee's source in the Raft paper is left to the row `Promised`. */
+function withGuarantee(headline: string, { summary }: ScriptRecord): string {
+  const isOfGuarantee = headline === HEADLINE.held || headline === HEADLINE.violated
+  return isOfGuarantee ? `${headline}: ${clipped(summary.replace(/ \([^()]*\)$/, ''), 160)}` : headline
 }
 
 /** Returns the sentence of a stall, if nothing worse was found. */

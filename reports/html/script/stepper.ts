@@ -5,6 +5,7 @@
 import type { History } from '../../../harness/core/history/history.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import { capitalized } from '../../format.ts'
+import { withNodeNames } from '../../script-roles.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, details, note } from '../blocks.ts'
 import { startPlayer } from '../browser/player.ts'
@@ -14,7 +15,6 @@ import { framesOf, type StepFrame } from './frames.ts'
 import { historySteps } from './history-steps.ts'
 import { logsKey, logsPicture } from './logs-picture.ts'
 import { linesKey, messageText, nodesPicture, signOf } from './nodes-picture.ts'
-import { withNodeNames } from './roles.ts'
 import { MOST_FRAMES } from './stepper-style.ts'
 
 const FACT_SYMBOL = { proved: '✓', refuted: '✗', unknown: '?' } as const

@@ -25,6 +25,14 @@ describe('a plan as --nemesis', () => {
     expect(again.history).toBe(history)
   })
 
+  it('gets as many nodes as it says that it needs, and refuses fewer', async () => {
+    const nemesis = ['--nemesis', withFiles({ 'five.yaml': 'nodes: 5\nsteps: [{ kill: n5, for: 1s }]' })('five.yaml')]
+    expect(JSON.stringify(await dryRun(...nemesis))).toContain('"nodes":5')
+    expect(JSON.stringify(await dryRun(...nemesis, '--nodes', '7'))).toContain('"nodes":7')
+    await expect(dryRun(...nemesis, '--nodes', '3')).rejects.toThrow(/needs 5 nodes, but the cluster has 3.*--nodes 5/s)
+    await expect(dryRun('--nemesis', '[{ kill: n5 }]')).rejects.toThrow('Give --nodes 5')
+  })
+
   it('runs beside random faults and other plans, also as inline text', async () => {
     const file = withFiles({ 'crash.yaml': KILL })('crash.yaml')
     const nemesis = `partition,${file},[{ at: 2s, pause: [n1], for: 100ms }]`

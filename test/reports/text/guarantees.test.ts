@@ -84,8 +84,21 @@ describe('the terminal report of a directed scenario', () => {
     expect(text(tries(HELD), tries({ ...MISSED, verdict: 'invalid' }))).toMatch(/invalid in 1 of 2 attempts/)
   })
 
-  it('prints a proved fact on one line, with the location of its first proof', () => {
-    expect(text(tries(HELD))).toContain('✓ held    kept: kept is proved  [n2 0.wal:4096: entry (3, 17), +1]')
+  it("prints a proved fact on one line, with a node's name in place of the script's label", () => {
+    const story = { ...HELD.story, roles: { L: 'n2' }, moments: [{ name: 'killed L', timeNs: 0 }] }
+    const facts = [{ ...fact('kept', 'proved'), sentence: "it came before 'killed L'" }]
+    expect(text(tries({ ...HELD, story, facts }))).toContain("✓ held    kept: it came before 'killed n2'\n")
+  })
+
+  it("tells the page's steps in place of the proved facts", () => {
+    const steps = [
+      { sentence: 'n1 commits a write.', status: 'proved' },
+      { sentence: 'n2 keeps it.', status: 'refuted' },
+    ]
+    const facts = [fact('committed', 'proved'), fact('kept', 'refuted')]
+    const shown = text(tries({ ...VIOLATED, facts, sequence: { indexes: [], steps } }))
+    expect(shown).toContain('  ✓ 1. n1 commits a write.\n  ✗ 2. Expected: n2 keeps it.\n  ✗ refuted kept')
+    expect(shown).not.toContain('committed is proved')
   })
 
   it('shows the failed attempt instead of the last one, with the file, offset and op of its evidence', () => {

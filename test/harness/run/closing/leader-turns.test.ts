@@ -6,6 +6,7 @@ import { phaseMarks, shownHistory } from '../../../../harness/core/history/befor
 import { run } from '../../../../harness/index.ts'
 import { addParts } from '../../../../harness/plugins/add-parts.ts'
 import { Epilogue } from '../../../../harness/run/closing/epilogue.ts'
+import { LeaderTurns } from '../../../../harness/run/closing/leader-turns.ts'
 import { portsNeeded } from '../../../../harness/run/ports-needed.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
@@ -194,7 +195,7 @@ describe('a follower that never led during the faults', () => {
     const { atNs } = witnesses[0]
     const leading = leaders.filter(({ spans }) => spans.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs))
     expect(leading.map(({ node }) => node)).toEqual(['n3'])
-    expect(phases.map(({ name }) => name).join()).toBe('main,recovery,final,closing,final,epilogue')
+    expect(phases.map(({ name }) => name).join()).toBe('main,recovery,final,closing,final,last checks')
     expect(chartData({ ...record, leaders: undefined }, history, [], () => 0, record.durationNs).leaders).toEqual([])
   })
 })
@@ -238,4 +239,19 @@ it("the result says so if a user's store may have a leader that the run does not
   epilogue.note({ process: 'nemesis', f: 'kill', value: { phase: 'applied' } })
   Array.from(epilogue.run())
   expect(epilogue.notChecked).toEqual([expect.stringContaining('because it knew no leader')])
+})
+
+it('no turn counts if the measurement does not confirm its cut', () => {
+  const parts = {
+    *leader() {
+      yield { ask: 'leader' }
+      return { leader: 'n1' }
+    },
+    votersWith: () => ['n1', 'n2', 'n3'],
+    workersAt: () => [0],
+    recoveryNs: 1e9,
+  }
+  const turns = new LeaderTurns(parts, undefined)
+  for (const _ of turns.run(undefined)) while (!turns.task.next({ measurement: { holds: false } }).done);
+  expect(turns.notChecked).toEqual(Array(3).fill(expect.stringMatching(/a cut around n\d and n\d was not confirmed/)))
 })

@@ -9,7 +9,9 @@ describe('the page of a directed scenario', () => {
   it('says that the guarantee held, and lists each fact as proved', () => {
     const sample = heldScript()
     const page = pageOf(sample)
-    expect(page).toContain('<h1 id="verdict">The guarantee held</h1>')
+    expect(pageOf({ ...sample, record: { ...sample.record, summary: 'a write survives (Raft paper 5.4)' } })).toContain(
+      '<h1 id="verdict">The guarantee held: a write survives</h1>',
+    )
     expect(count(page, '✓ proved')).toBe(sample.record.facts.length)
     for (const { name } of sample.record.facts) expect(page).toContain(`<th scope="row">${name}</th>`)
     expect(page).toContain('may still be committed')
@@ -17,7 +19,7 @@ describe('the page of a directed scenario', () => {
 
   it('says that the guarantee was violated, and marks a fact as refuted', () => {
     const page = pageOf(violatedScript())
-    expect(page).toContain('<h1 id="verdict">The guarantee is violated</h1>')
+    expect(page).toContain('<h1 id="verdict">The guarantee is violated: ')
     expect(page).toContain('✗ refuted')
     // The write was acknowledged, so the warning about unknown writes is absent.
     expect(page).not.toContain('may still be committed')

@@ -1,7 +1,10 @@
 /**
- * Lists the environment variables that describe a job in GitHub, GitLab, Buildkite and Jenkins. shard.ts has those for
- * shards.
+ * Lists the environment variables that describe a job in GitHub, GitLab, Buildkite and Jenkins. harness/suite/shard.ts has those
+ * for shards.
  */
+import type { RunRecord } from '../core/results/record.ts'
+import type { Observer } from './observer.ts'
+
 export const COMMIT_VARIABLES: readonly string[] = [
   'ORDEAL_COMMIT',
   'GITHUB_SHA',
@@ -23,4 +26,10 @@ export const WORKSPACE_VARIABLES: readonly string[] = [
 
 export function firstSet(names: readonly string[]): string | undefined {
   return names.map((name) => process.env[name]).find(Boolean)
+}
+
+/** Returns the part of a record that says which test of which commit it belongs to, as far as that is known. */
+export function testOf({ testName: name }: Observer): Pick<RunRecord, 'test'> {
+  const commit = firstSet(COMMIT_VARIABLES)
+  return name || commit ? { test: { ...(name && { name }), ...(commit && { commit }) } } : {}
 }

@@ -1,7 +1,7 @@
 /** Orders the cluster's members, and says in words which roles a directed scenario gave them. */
-import { nodesOfScenario } from '../../../harness/core/node-names.ts'
-import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
-import { listed } from '../../format.ts'
+import { nodesOfScenario } from '../harness/core/node-names.ts'
+import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import { listed } from './format.ts'
 
 /** The built-in scripts, and those that copy them, label nodes with a letter such as L, F1 or S5. */
 const LETTER = /^[A-Z]\d?$/
