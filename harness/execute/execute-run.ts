@@ -163,14 +163,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 4. Make the record.
   const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const all = {
-    ...findings,
-    ...testOf(progress),
-    versions,
-    ...(warnings.length > 0 && { warnings }),
-    ...progress.timings(),
-  }
-  return withQuotedLogs({ record: makeRecord(all, history), history, directory })
+  const added = { ...testOf(progress), versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() }
+  return withQuotedLogs({ record: makeRecord({ ...findings, ...added }, history), history, directory })
 }
 
 type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>

@@ -96,7 +96,8 @@ export function statusText(status: RunStatus): string {
   const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
   const activity = waitsFor === undefined ? doing : `waiting for ${waitsFor}`
   const seen = isViolated ? ' · violation seen' : ''
-  return `${phaseName(phase)} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${ok} ok, ${fail} fail, ${info} unknown${faults}`
+  const counts = `${ok} ok, ${fail} fail, ${info} unknown`
+  return `${phaseName(phase)} ${wholeSeconds(timeNs)}${left}${seen}${activity === undefined ? '' : ` · ${activity}`} · ${counts}${faults}`
 }
 
 function wholeSeconds(timeNs: number): string {
