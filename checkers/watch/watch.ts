@@ -1,6 +1,9 @@
 /**
  * Checks watches against the history of revisions, by the guarantees in etcd.io/docs/v3.7/learning/api_guarantees, "Watch APIs".
  * Time and memory are linear in changes and received events, apart from sorting changes and watches, and one binary search for each watch.
+ *
+ * It accepts what the history cannot prove wrong: a missing event for a write of unknown outcome that no client saw, any order within such a
+ * write's revision, progress beyond the last change, and a missing previous value after a possible compaction or a request to cancel.
  */
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'

@@ -15,7 +15,10 @@ const UNWATCHED = 'Ordeal cannot see the processes of these servers, so it did n
 const IF_BY_DESIGN =
   "Look for the cause in that server's log. If it exits on purpose after a pause or a partition, give its definition `exitsWhenCutOff: true`"
 
-/** `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit. */
+/**
+ * `cause` is 'kill' if ordeal ended the server on purpose, and undefined if nothing explains the exit.
+ * A crash that the engine reports only after a kill of that node has begun is taken for that kill.
+ */
 export type Exit = Life &
   WatchedEvent & {
     readonly cause: Excuse | 'kill' | undefined

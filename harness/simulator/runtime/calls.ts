@@ -60,6 +60,7 @@ export function refused(call: SimCall): Completion {
  * do so later.
  */
 export function connectionLost(call: SimCall): Completion {
+  // The message says "killed" even if the node exited by itself, because seeds keep their histories.
   return unanswered(call, 'info', 'connection-lost', `${call.process.name} was killed before it answered`)
 }
 

@@ -1,6 +1,7 @@
 /**
  * Decides which threads the launchers of a cluster keep waiting at their log lines. helpers/links/ordeal-launcher.c lists the
  * messages. The traps are kept here, so they survive a server's restart, and one trap catches only one thread in the whole cluster.
+ * A line that is written in pieces is held at its last piece. After a signal at the release, another trap may catch the same line again.
  */
 import type { Measurement } from '../../../contracts/ports.ts'
 import { until } from '../../../contracts/until.ts'
