@@ -1,4 +1,7 @@
-/** Keeps clients from sending their requests for a node to the user's HTTP proxy, which cannot reach it. */
+/**
+ * Keeps clients from sending their requests for a node to the user's HTTP proxy, which cannot reach it. With NODE_USE_ENV_PROXY,
+ * `http.globalAgent` reads the exceptions only when Node starts, so a request then needs its own `http.Agent`.
+ */
 
 type Variables = { [name: string]: string | undefined }
 

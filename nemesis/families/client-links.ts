@@ -34,7 +34,10 @@ export const clientReset: BuiltInFamily = {
   heal: ({ id }) => [{ port: 'connections', do: 'restore', fault: id }],
 }
 
-/** A client cannot tell a lost reply from a lost request, so one that retries has its request executed twice. */
+/**
+ * A client cannot tell a lost reply from a lost request, so one that retries has its request executed twice. If the node is under
+ * `client-cut` or `client-stall` when this fault ends, a client may notice the reset only when it next sends.
+ */
 export const lostReply: BuiltInFamily = {
   ...clientReset,
   type: 'lost-reply',
@@ -47,6 +50,7 @@ export const lostReply: BuiltInFamily = {
 
 const LAG = { ...DIRECTION, delayUs: { ...QUALITY.delayUs, min: 1 } }
 
+/** This needs the kernel modules of slow links. Replies wait in the server's kernel, which also lowers a connection's throughput. */
 export const clientLag: BuiltInFamily = {
   type: 'client-lag',
   summary: 'delays the packets between clients and nodes by 20 to 200 ms each way',

@@ -1,6 +1,6 @@
 /**
  * Runs raft-kv's Raft, with pre-vote and check-quorum, as an election algorithm. A commit is a write, and the commit's
- * position is the revision of that write.
+ * position is the revision of that write. A report does not show the events that led to a monitor's violation.
  */
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { SimEvent } from '../../harness/contracts/sim-system.ts'

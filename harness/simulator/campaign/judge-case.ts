@@ -1,6 +1,7 @@
 /**
  * Computes the result of a case: it runs the workload's checkers on the history, compares the members' final states,
- * and counts operations and faults.
+ * and counts operations and faults. It misses a follower that acknowledges its whole log instead of the entries that it was sent,
+ * which is almost harmless in raft-kv, because the leader resends from the first conflicting entry.
  */
 
 import { overallVerdict } from '../../../checkers/compose.ts'

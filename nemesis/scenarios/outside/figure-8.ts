@@ -14,6 +14,7 @@ import { msSince, read, STEP_TIMEOUT_MS, type Store, write } from './store.ts'
 
 /** A no-op travels apart from the write only if the tail between them is longer than one message. */
 const TAIL_ENTRIES = 140
+/** A follower falls this far behind. If it then gets a snapshot with the latest entry, the form may miss its situation. */
 const BACKLOG = 3 * TAIL_ENTRIES
 const [RIVAL, END_OF_BACKLOG] = [TAIL - 1, TAIL - 2]
 const ELECTION_MS = 30_000

@@ -9,6 +9,7 @@ import type { FaultSummary, RunRecord } from '../../../harness/core/results/reco
 import { knownFamily } from '../../../nemesis/index.ts'
 
 const CLOCK_STEPS: readonly StepKind[] = ['wall-clock set', 'clock set', 'clock jump']
+/** Later faults are not plotted. A fault that begins during a strobe may be plotted with a wrong offset. */
 const MOST_FAULTS = 300
 const MOST_LINES = 32
 /** A strobing clock is drawn with this many jumps. The number must be even. */

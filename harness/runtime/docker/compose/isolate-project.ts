@@ -130,6 +130,7 @@ export function isolateProject(config: ComposeConfig, place: ProjectPlace): Isol
     )
     changes.push(...own.changes)
     const { network_mode: mode = '', extra_hosts: ownHosts = [] } = own.service
+    // These keep a killed service's name resolvable, unless replicas share the name or a program asks only DNS.
     const hosts = [...sharedAliases(config, member, members), ...namesOfPeers(config, member, members)]
       .filter(([name]) => !ownHosts.some((host) => host.split(/[:=]/)[0] === name))
       .map(([name, owner]) => `${name}:${addressOf(owner)}`)

@@ -2,7 +2,7 @@
  * Pauses a server with SIGSTOP, for an engine that has no freezer. The engine signals process 1, which ignores SIGSTOP
  * from inside its own namespace. A temporary container in that namespace signals the other processes, resumes all, and
  * reads the state of every thread. The server's image therefore needs no shell. The same container ends the children of
- * a server that cannot die before them.
+ * a server that cannot die before them. Unlike in a freeze, process 1 stops first, and a parent may notice that its child was stopped.
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'

@@ -1,4 +1,7 @@
-/** Talks to a running `ordeal-clock`. helpers/links/ordeal-clock.c documents the commands. */
+/**
+ * Talks to a running `ordeal-clock`. helpers/links/ordeal-clock.c documents the commands. On a busy machine, a step of a strobe or a drift
+ * may come late or be skipped. Where the kernel forbids forced writes, each change briefly stops a thread, whose `epoll_wait` may return EINTR.
+ */
 import type { Duplex } from 'node:stream'
 import { until } from '../../../contracts/until.ts'
 import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'
