@@ -4,7 +4,7 @@ import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
 import { flag } from './table-options.ts'
 
-export function addCampaigns(program: Command, ended: Ended): void {
+export function addReplay(program: Command, ended: Ended): void {
   program
     .command('replay')
     .summary('repeat a stored case, and check that it is identical')
@@ -15,6 +15,9 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .addOption(flag('trustPlugins', 'allow the code that a folder from another machine names'))
     .option('--json', 'print the comparison as JSON')
     .action(async (run, options) => ended(await (await import('../commands/replay.ts')).replay(run, options)))
+}
+
+export function addBugs(program: Command, ended: Ended): void {
   program
     .command('bugs')
     .summary('show which test catches each deliberate defect of raft-kv')

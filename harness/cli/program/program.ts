@@ -7,7 +7,7 @@ import { Command, Help } from 'commander'
 import { ordealCommand } from '../../execute/pasteable.ts'
 import { ordealVersion } from '../../execute/version.ts'
 import { print, printMessage } from '../terminal/output.ts'
-import { addCampaigns, addShrink } from './campaign-commands.ts'
+import { addBugs, addReplay, addShrink } from './campaign-commands.ts'
 import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
 import type { Ended } from './ended.ts'
@@ -19,6 +19,7 @@ import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
 import { withAdvice } from './misplaced-words.ts'
 import { warnOfRepeatedOptions } from './repeated-options.ts'
 import { addRun } from './run-command.ts'
+import { omitFromHelp } from './short-help.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
 import { addBeside, addBisect, addSuite } from './suite-commands.ts'
 import { addUp } from './up-command.ts'
@@ -26,10 +27,13 @@ import { addUp } from './up-command.ts'
 /** The help lists these commands first, whichever group they are declared in. */
 const EVERYDAY = ['run', 'up', 'guarantees', 'explore', 'suite', 'list', 'init', 'new', 'doctor']
 
+/** Only `--help-all` lists these, because another command does their main job: `run FOLDER` also repeats a case. */
+const TWINS = ['replay']
+
 export function createProgram(ended: Ended): Command {
   const program = new Command('ordeal')
     .description('Tests distributed systems: runs clients and faults, and checks the history.')
-    .usage('[--version] [--help] command')
+    .usage('[--version] [--help] [--help-all] command')
     .version(ordealVersion(), '-V, --version', 'print the version of ordeal')
     .configureOutput({
       writeOut: print,
@@ -39,7 +43,7 @@ export function createProgram(ended: Ended): Command {
     .exitOverride()
     .configureHelp({
       subcommandTerm: (command) => command.name(),
-      // The top-level help omits the list of options to fit one screen. Its usage line already shows the two options.
+      // The top-level help omits the list of options to fit one screen. Its usage line already shows them.
       visibleOptions(command) {
         return command.parent === null ? [] : Help.prototype.visibleOptions.call(this, command)
       },
@@ -57,18 +61,19 @@ export function createProgram(ended: Ended): Command {
   addSuite(program, ended)
   addBisect(program, ended)
   addBeside(program, ended)
-  program.commandsGroup('Test the simulated system with many seeds:')
-  addCampaigns(program, ended)
+  addBugs(program, ended)
   program.commandsGroup('Stored runs and images:')
   addCheck(program, ended)
   addReports(program, ended)
   addShrink(program, ended)
+  addReplay(program, ended)
   addList(program, ended)
   addNew(program, ended)
   addImages(program, ended)
   addMachine(program, ended)
   for (const command of program.commands) if (EVERYDAY.includes(command.name())) command.helpGroup('Everyday commands:')
   for (const command of program.commands) addFormerOptions(command)
+  omitFromHelp(program, TWINS)
   addGuidance(program, [])
   return program
 }

@@ -13,11 +13,9 @@ export function addRun(program: Command, ended: Ended): void {
     .command('run')
     .summary('test a system: run clients and faults, then check the history')
     .description('Runs clients against a system while faults happen, and checks their history.')
-    .argument('[scenarios...]', 'runs to repeat, changed by any options, or a system')
+    .argument('[runs...]', 'runs to repeat, changed by any options, or a system')
   addTableOptions(command, 'run')
   addMachineOptions(command)
   shortenHelp(command, COMMON)
-  command.action(async (scenarios, options) =>
-    ended(await (await import('../commands/run.ts')).run(scenarios, options)),
-  )
+  command.action(async (runs, options) => ended(await (await import('../commands/run.ts')).run(runs, options)))
 }

@@ -1,14 +1,37 @@
-/** Keeps the help of a command with many options to one screen. */
+/** Keeps the help to one screen, and to one way for each thing. `--help-all` and the page in docs/generated show everything. */
 import { type Command, Help } from 'commander'
 
-/** Makes `--help` show only the options with these names. `--help-all` and the page in docs/generated show all of them. */
+/** Makes `--help` show only the options with these names. */
 export function shortenHelp(command: Command, common: readonly string[]): void {
   const shown = [...common, 'help', 'helpAll']
+  command.optionsGroup('Help:').helpOption('-h, --help', 'show the common options')
+  const isShort = addHelpAll(command, 'show all options')
+  command.configureHelp({
+    ...command.configureHelp(),
+    visibleOptions(of) {
+      const all = Help.prototype.visibleOptions.call(this, of)
+      return isShort() ? all.filter((each) => shown.includes(each.attributeName())) : all
+    },
+  })
+}
+
+/** Makes `--help` omit these commands. Call it after adding all commands, because a new one inherits its parent's help. */
+export function omitFromHelp(program: Command, omitted: readonly string[]): void {
+  const isShort = addHelpAll(program, 'show all commands')
+  program.configureHelp({
+    ...program.configureHelp(),
+    visibleCommands(of) {
+      const all = Help.prototype.visibleCommands.call(this, of)
+      return isShort() ? all.filter((each) => !omitted.includes(each.name())) : all
+    },
+  })
+}
+
+/** Adds `--help-all`. The returned function is true only while the short help is printed, so suggestions still know every name. */
+function addHelpAll(command: Command, description: string): () => boolean {
   let [isPrinted, isWhole] = [false, false]
   command
-    .optionsGroup('Help:')
-    .helpOption('-h, --help', 'show the common options')
-    .option('--help-all', 'show all options')
+    .option('--help-all', description)
     .on('beforeHelp', () => {
       isPrinted = true
     })
@@ -16,11 +39,5 @@ export function shortenHelp(command: Command, common: readonly string[]): void {
       isWhole = true
       command.help()
     })
-    .configureHelp({
-      ...command.configureHelp(),
-      visibleOptions(of) {
-        const all = Help.prototype.visibleOptions.call(this, of)
-        return isPrinted && !isWhole ? all.filter((each) => shown.includes(each.attributeName())) : all
-      },
-    })
+  return () => isPrinted && !isWhole
 }

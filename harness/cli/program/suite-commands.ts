@@ -85,7 +85,7 @@ export function addBisect(program: Command, ended: Ended): void {
     )
     .argument(
       '[subjects...]',
-      'directed scenarios or folders of runs, each searched by itself (default: the run that the options describe)',
+      'scenarios or folders of runs, each searched by itself (default: the run that the options describe)',
     )
     .option('--versions <list>', 'such as 3.5.16,3.5.30,3.5.36')
     .option('--images <list>', 'container images instead, oldest first')

@@ -16,6 +16,29 @@ describe('the help', () => {
     expect((await ordealHere([command, '--help-all'])).stdout).toContain('--node-memory')
   })
 
+  it.each([
+    ['ordeal', 'replay'],
+    ['ordeal run', '--weak-reads'],
+    ['ordeal bisect', '--weak-reads'],
+    ['ordeal guarantees', '--weak-reads'],
+    ['ordeal guarantees', '--accept'],
+  ])('of %s lists the twin %s only with --help-all', async (command, twin) => {
+    const helpOf = async (flag: string) => await ordealHere([...command.split(' ').slice(1), flag])
+    const [short, whole] = [await helpOf('--help'), await helpOf('--help-all')]
+    expect(short.stdout).not.toContain(twin)
+    expect(short.stdout).toContain('--help-all')
+    expect(whole).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(`\n  ${twin} `) })
+  })
+
+  it('still explains and suggests a command that it does not list', async () => {
+    expect((await ordealHere(['replay', '--help'])).stdout).toContain('Usage: ordeal replay')
+    expect((await ordealHere(['repaly'])).stderr).toContain('Did you mean replay?')
+  })
+
+  it('files shrink under stored runs, because it also works on real clusters', async () => {
+    expect((await ordealHere(['--help'])).stdout).toMatch(/^Stored runs.*:\n( {2}.*\n)* {2}shrink /m)
+  })
+
   it('lists the everyday commands before the others', async () => {
     const { stdout } = await ordealHere(['--help'])
     expect(stdout).toMatch(/Everyday commands:.* init .* doctor .* elections /s)
