@@ -6,7 +6,7 @@ import { ROOT } from '../support/source-files.ts'
 
 /**
  * The pages that the messages, reports, templates and examples of a release name. Releases before 0.4.0 name only pages
- * of this list, but some of them in other folders, as docs/README.md explains.
+ * of this list, but some of them in other folders.
  */
 const NAMED = [
   'extend/adding-a-nemesis.md',

@@ -12,7 +12,7 @@ import { ROOT } from '../support/source-files.ts'
 /** Each search has a page that must be among its first three hits. */
 const SEARCHES = {
   'clock skew': 'reference/clocks|guide/first-run',
-  'assert in a scenario': 'guide/write-a-nemesis-scenario',
+  'assert in a plan': 'guide/write-a-nemesis-scenario',
   'split brain': 'reference/elections',
   'github actions': 'guide/suites',
   'leader crashes before followers commit': 'guide/directed-scenarios',

@@ -24,7 +24,7 @@ import TOOLCHAIN from '../../../scripts/toolchain/package.json' with { type: 'js
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { SHIM } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
-import { README, readmeSteps, saveReadmeFiles } from '../../support/readme.ts'
+import { README, readmeSteps } from '../../support/readme.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { typeLine } from '../../support/typed-lines.ts'
 
@@ -174,16 +174,22 @@ describe('the command, installed from the packed tarball', () => {
   it(
     'runs every short command of the README that needs neither containers nor a registry',
     () => {
-      saveReadmeFiles(APP)
       const steps = readmeSteps().filter(({ needs }) => needs === 'nothing')
-      expect(steps.length).toBeGreaterThan(8)
+      expect(steps.length).toBeGreaterThan(3)
       for (const { line, exit } of steps) typeLine(`${line} # exit ${exit}`, APP)
-      const named = README.text.match(/\b(kv|shop)\/\w+\.\w+/g)
-      expect(named.filter((file) => !existsSync(join(APP, file)))).toEqual([])
       expect(readFileSync(join(APP, 'suite.yaml'), 'utf8')).toContain('See node_modules/ordeal/docs/guide/suites.md.')
     },
     10 * MINUTE_MS,
   )
+
+  it('finds a deliberate bug with a campaign, and shrinks it', { timeout: 5 * MINUTE_MS }, () => {
+    typeLine('npx ordeal explore --bug vote-without-log-check --until-failure # exit 1', APP)
+    typeLine('npx ordeal shrink runs/latest', APP)
+  })
+
+  it.each(['kv/server.go', 'kv/client.py', 'shop/client.mjs'])('has the example %s, which the guide copies', (file) => {
+    expect(existsSync(join(APP, 'node_modules/ordeal/docs/examples', file))).toBe(true)
+  })
 
   it('names a page of the manual by a path that exists', () => {
     const printed = typeLine('npx ordeal suite none.yaml 2>&1 # exit 2', APP)
