@@ -142,7 +142,9 @@ async function listenOnFreePort(server: Server): Promise<number> {
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
     }
   }
-  throw new EnvironmentError('NO_PORT', `no port of ${PORT_MIN} to ${PORT_MAX} is free`)
+  throw new EnvironmentError('NO_PORT', `no port of ${PORT_MIN} to ${PORT_MAX} is free`, {
+    hint: 'Wait for other runs to end.',
+  })
 }
 
 function listen(server: Server, port: number): Promise<void> {

@@ -281,7 +281,10 @@ export interface AsyncPorts {
  * noSuchPort('disk').message // 'this cluster does not support disk faults'
  */
 export function noSuchPort(port: PortName): UsageError {
-  return new UsageError('NO_SUCH_PORT', `this cluster does not support ${abilityOf(port)}`, { facts: { port } })
+  return new UsageError('NO_SUCH_PORT', `this cluster does not support ${abilityOf(port)}`, {
+    hint: 'Leave the fault out. In your own family, list the port of every step and check under `needs`.',
+    facts: { port },
+  })
 }
 
 /**
@@ -301,5 +304,7 @@ export function noMessageRules(): UsageError {
  * noAdministration().code // 'NO_ADMINISTRATION'
  */
 export function noAdministration(): UsageError {
-  return new UsageError('NO_ADMINISTRATION', 'this system cannot be asked for other members or another leader')
+  return new UsageError('NO_ADMINISTRATION', 'this system cannot be asked for other members or another leader', {
+    hint: 'Leave the fault out.',
+  })
 }

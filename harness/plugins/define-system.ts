@@ -236,7 +236,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     ...place,
     versions: [],
     image: () => {
-      throw new PluginError('NO_RECIPE', `${name} has one image, and no versions`)
+      throw new PluginError('NO_RECIPE', `${name} has one image, and no versions`, { hint: 'Remove that call.' })
     },
     ...setupOf(definition, serverOf),
     ready: async (node, deadlineMs, probe = answersRead) => {
@@ -285,7 +285,9 @@ function asProcesses(definition: LocalSystemDefinition, home: string): Place {
     clientPort: 0, // This value is a placeholder, because each local node listens on its own TCP port.
     ports: ['process'],
     container: () => {
-      throw new PluginError('NO_RECIPE', `${name} runs as local processes, not in containers`)
+      throw new PluginError('NO_RECIPE', `${name} runs as local processes, not in containers`, {
+        hint: 'Remove that call.',
+      })
     },
     localProcess: (plan, node) => {
       const { start = definition.start } = roles[node.role ?? ''] ?? {}

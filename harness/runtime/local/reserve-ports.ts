@@ -21,7 +21,9 @@ export async function reservePorts(): Promise<{ readonly port: number; readonly 
     if (!others.includes(undefined)) return { port, release: () => close(lock) }
     await close(lock)
   }
-  throw new EnvironmentError('NO_PORTS', `${LOOPBACK} has no ${BLOCK} free ports in a row from ${FIRST} on`)
+  throw new EnvironmentError('NO_PORTS', `${LOOPBACK} has no ${BLOCK} free ports in a row from ${FIRST} on`, {
+    hint: 'Wait for other runs to end.',
+  })
 }
 
 function listen(port: number): Promise<Server | undefined> {

@@ -41,7 +41,10 @@ export function startSimCluster(system: SimSystem, options: SimOptions): Observa
 
 function assertStarted(cluster: ObservableSimCluster): ObservableSimCluster {
   const never = cluster.failures().find(({ name }) => name === 'never-ready')
-  if (never !== undefined) throw new PluginError('SIM_NOT_READY', never.sentence)
+  if (never !== undefined)
+    throw new PluginError('SIM_NOT_READY', never.sentence, {
+      hint: 'Check that the system elects a leader and serves without faults.',
+    })
   return cluster
 }
 

@@ -96,7 +96,7 @@ export class Following {
     } catch (error) {
       if (this.#isOver) return
       const why = `the faults could not be put back into a container that was started again: ${messageOf(error)}`
-      this.#lost.abort(new EnvironmentError('NOT_FOLLOWED', why))
+      this.#lost.abort(new EnvironmentError('NOT_FOLLOWED', why, { hint: 'Check that the container stays up.' }))
     }
   }
 }

@@ -20,7 +20,9 @@ const SYMBOL_BYTES = 24
 const ALIGNMENT = 64
 
 export function unpatchable(why: string): EnvironmentError {
-  return new EnvironmentError('NO_VDSO', `the vDSO of the engine's kernel ${why}`)
+  return new EnvironmentError('NO_VDSO', `the vDSO of the engine's kernel ${why}`, {
+    hint: 'Use another kernel on x86-64 or arm64, or leave out the clock faults.',
+  })
 }
 
 /** Returns the ELF number of the image's processor. */
