@@ -20,7 +20,7 @@ export type PlanOptions = {
   readonly summary?: string
   /** The length of the main phase, unless `--time` gives another. */
   readonly time?: Time
-  /** How many nodes the plan needs. The cluster has so many, unless `--nodes` gives more. */
+  /** How many nodes the plan needs. Without `--nodes`, the cluster has at least so many. */
   readonly nodes?: number
   /** How late a step may begin before the run's verdict becomes unknown. The default is 2 s. */
   readonly tolerance?: Time

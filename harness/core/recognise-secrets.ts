@@ -60,28 +60,35 @@ const PLAIN_WORD = /^[a-z]+$/
 const HAS_PLACEHOLDER = /\{[a-z-]+(:[^{}\s]*)?\}/
 
 /** Each of these matches what precedes the name of a field, the name, what lies before its value, and the value. */
-const FIELDS = [
-  // A header on a line of its own, and one in curl's option.
-  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40}["']?)([^\r\n"']{1,4096})/gm,
-  /((?:-H|--header)[= ]{0,9}['"])([\w-]+)(: {0,9})([^'"]{1,4096})/g,
-  /((?:-H|--header)[= ]{0,9})([A-Za-z][\w-]*)(:)([^\s'";&|<>()]{1,4096})/g,
-  /(\s--?)(cookie|b)([= ]{1,9}['"]?)([\w-]+=[^'"\s;]+(?:; ?[\w-]+=[^'"\s;]+){0,99})/g,
-  // A field of JSON, also within the double quotes of a shell.
-  /(")([\w.-]+)("\s{0,40}:\s{0,40}")((?:\\.|[^"\\]){1,4096})/g,
+const LITERAL_FIELDS = [
+  // A header on a line of its own, with and without quotes. A line such as `password: $NAME` is part of a here-document.
+  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40}["'])([^\r\n]{1,4096})(?=["'][ \t]{0,40}$)/gm,
+  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40})(?![ \t"']|\$[A-Z_]+$)([^\r\n]{1,4096})/gm,
+  // The options of curl in single quotes.
+  /((?:-H|--header)[= ]{0,9}')([\w-]+)(: {0,9})([^']{1,4096})/g,
+  /(\s--?)(cookie|b)([= ]{1,9}')([\w-]+=[^']{1,4096})/g,
+  // A field of JSON. A value that begins with a single quote is spliced in by the shell.
+  /(")([\w.-]+)("\s{0,40}:\s{0,40}")(?!')((?:\\.|[^"\\]){1,4096})/g,
   /(")([\w.-]+)("\s{0,40}:\s{0,40})(\d{4,99})/g,
+]
+/** These have the same groups, and match where a shell expands variables. */
+const SHELL_FIELDS = [
+  /((?:-H|--header)[= ]{0,9}")([\w-]+)(: {0,9})((?:\\.|[^"\\]){1,4096})/g,
+  /((?:-H|--header)[= ]{0,9})([A-Za-z][\w-]*)(:)([^\s'";&|<>()]{1,4096})/g,
+  /(\s--?)(cookie|b)([= ]{1,9}"?)([\w-]+=[^'"\s;]+(?:; ?[\w-]+=[^'"\s;]+){0,99})/g,
   /(\\")([\w.-]+)(\\"\s{0,40}:\s{0,40}\\")([^"\\]{1,4096})/g,
 ]
 const COOKIES = /^(b|(set-)?cookie)$/i
-/** Matches a value that the shell will expand, or in which its quotes end. */
-const EXPANDED = /^'|^(\$[A-Za-z_({]|`)|^\$\w+$/
+/** Matches a value that the shell will expand. */
+const EXPANDED = /^(\$[A-Za-z_({]|`)|^\$\w+$/
 /** Matches the credentials that follow a scheme such as Bearer, or stand alone. */
 const CREDENTIALS = /^(\w+ +|(?!\w+ ))(\S.*)/
 
 type Replace = (name: string, value: string) => string
 
-function replaceInFields(text: string, replace: Replace): string {
+function replaceInFields(text: string, fields: readonly RegExp[], replace: Replace): string {
   const hide = (name: string, value: string): string =>
-    value === '' || HAS_PLACEHOLDER.test(value) || EXPANDED.test(value) ? value : replace(name, value)
+    value === '' || HAS_PLACEHOLDER.test(value) ? value : replace(name, value)
   const replaceValue = (name: string, value: string): string => {
     if (COOKIES.test(name) && /^[\w-]+=/.test(value))
       return value.replace(
@@ -96,7 +103,7 @@ function replaceInFields(text: string, replace: Replace): string {
   }
   const replaceField = (_: string, start: string, name: string, between: string, value: string): string =>
     start + name + between + replaceValue(name, value)
-  return FIELDS.reduce((rest, field) => rest.replace(field, replaceField), text)
+  return fields.reduce((rest, field) => rest.replace(field, replaceField), text)
 }
 
 /**
@@ -104,7 +111,9 @@ function replaceInFields(text: string, replace: Replace): string {
  * secrets, as in `STRIPE_KEY=x ./billing`.
  */
 export function replaceAssigned(text: string, replace: Replace): string {
-  return replaceInVariables(replaceInFields(text, replace), replace)
+  const unlessExpanded: Replace = (name, value) => (EXPANDED.test(value) ? value : replace(name, value))
+  const hidden = replaceInFields(replaceInFields(text, LITERAL_FIELDS, replace), SHELL_FIELDS, unlessExpanded)
+  return replaceInVariables(hidden, replace)
 }
 
 function replaceInVariables(command: string, replace: Replace): string {

@@ -235,7 +235,8 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
   }
   const comment = planComment(scenario, runtime.kind === 'sim', early.cut !== undefined)
   const drawn = drawnFaults({ ...run, isSimulated: runtime.kind === 'sim' })
-  const written = { ...writtenPlan(history, scenario, exactly), ...(drawn.length > 0 && { drawn }) }
+  const size = run.plans?.plans.some(({ nodes }) => nodes !== undefined) && { nodes: scenario.nodes }
+  const written = { ...writtenPlan(history, scenario, exactly), ...size, ...(drawn.length > 0 && { drawn }) }
   store.writeText(PLAN_FILE, planText(written, { comment, families: familyFiles }))
   return steps
 }

@@ -124,7 +124,7 @@ export function rehearsePlans(
 
 function checkSize({ name, nodes: needed = 0, definedAt }: FaultPlan, nodes: number): void {
   if (nodes >= needed) return
-  const hint = `Give --nodes ${needed}. A cluster of your own needs so many in its compose file or its definition.`
+  const hint = `Give --nodes ${needed}, if the system allows that. A cluster of your own needs so many in its compose file or its definition.`
   throw planMistake(definedAt, `the plan '${name}' needs ${needed} nodes, but the cluster has ${nodes}`, hint)
 }
 

@@ -81,12 +81,14 @@ export function scenarioFromOptions(
   parts: Parts = partsOfOptions(options, own, running),
 ): Scenario {
   const faultPlans = [...plans.values()].map(({ plan }) => plan)
-  const needed = Math.max(0, ...faultPlans.map(({ nodes = 0 }) => nodes))
-  const isSizedByPlan = needed > 0 && (running ?? options.nodes ?? parts.system.roles) === undefined
-  if (isSizedByPlan)
-    return scenarioFromOptions({ ...options, nodes: String(needed) }, randomSeed, own, running, plans, parts)
   const isKept = options.keepsSize === true ? !parts.system.configuration?.isSizedByFile : options.keepsSize
   const nodes = !(isKept || running || options.nodes) && statedBy(parts.system, options).nodes?.value
+  const needed = Math.max(0, ...faultPlans.map(({ nodes = 0 }) => nodes))
+  const isOpenSize = (running ?? options.nodes ?? parts.system.roles) === undefined
+  if (isOpenSize && needed > Number(nodes || nodesOf(parts.system, options).nodes)) {
+    const size = { nodes: String(Math.min(needed, parts.system.nodes.max)), keepsSize: `a plan needs ${needed}` }
+    return scenarioFromOptions({ ...options, ...size }, randomSeed, own, running, plans, parts)
+  }
   if (nodes)
     try {
       return scenarioFromOptions({ ...options, nodes }, randomSeed, own, running, plans, parts)

@@ -140,7 +140,7 @@ function poolOf(word: string, context: ChoiceContext): Pool {
   if (roleNames(roles).includes(word)) return { among: nodesWithRole(every, roles, word), count: 1 }
   if (word === IT)
     throw new Mistake("'it' names the node at which a trigger fired, but no trigger comes before it", 'Add `when`.')
-  const needed = Number(/^n(\d+)$/.exec(word)?.[1])
+  const needed = Number(/^n(\d)$/.exec(word)?.[1])
   if (needed > every.length)
     throw new Mistake(
       `unknown node '${word}': the cluster has only ${every.join(', ')}`,

@@ -43,8 +43,9 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
       }
       const get = async (image: ListedImage): Promise<string> => {
         const build = (): Promise<string> => buildImage(docker, recipeOf(image), options)
+        const wanted = { ...image, title: (image.fallback ?? image).title }
         // The user has asked for the image, so `never` does not forbid its build.
-        return mayPull(imagePolicy()) ? (await getImage(docker, image, terminal, build)).reference : build()
+        return mayPull(imagePolicy()) ? (await getImage(docker, wanted, terminal, build)).reference : build()
       }
       const onRenewed = (one: Renewed): void => show(renewedText(one))
       try {

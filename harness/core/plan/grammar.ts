@@ -4,7 +4,7 @@ import type { DeclaredParameters } from './declaration.ts'
 export const PLAN_KEYS = {
   summary: 'One line that says what the plan does.',
   time: 'The length of the main phase, unless --time gives another.',
-  nodes: 'How many nodes the plan needs. The cluster has so many, unless --nodes gives more.',
+  nodes: 'How many nodes the plan needs. Without --nodes, the cluster has at least so many.',
   tolerance: 'How late a step may begin before the run is unknown.',
   families: 'Files with your own fault families, relative to the plan.',
   drawn:

@@ -29,6 +29,7 @@ describe('a plan as --nemesis', () => {
     const nemesis = ['--nemesis', withFiles({ 'five.yaml': 'nodes: 5\nsteps: [{ kill: n5, for: 1s }]' })('five.yaml')]
     expect(JSON.stringify(await dryRun(...nemesis))).toContain('"nodes":5')
     expect(JSON.stringify(await dryRun(...nemesis, '--nodes', '7'))).toContain('"nodes":7')
+    expect(JSON.stringify(await dryRun('--nemesis', '{ nodes: 2, steps: [{ kill: n1 }] }'))).toContain('"nodes":3')
     await expect(dryRun(...nemesis, '--nodes', '3')).rejects.toThrow(/needs 5 nodes, but the cluster has 3.*--nodes 5/s)
     await expect(dryRun('--nemesis', '[{ kill: n5 }]')).rejects.toThrow('Give --nodes 5')
   })

@@ -64,5 +64,5 @@ function howToGet(tag: string): string {
   const [, name, version] = OWN_TAG.exec(tag) ?? []
   if (name === undefined) return `get it first: docker pull ${tag}`
   const hasOneVersion = version === undefined || name === LINKS_IMAGE.name || name === DISK_IMAGE.name
-  return `build it first: ordeal images build ${hasOneVersion ? name : `${name}:${version}`}`
+  return `build it first: ordeal images build ${hasOneVersion ? name : `${name}:${version} --get-images build`}`
 }

@@ -12,8 +12,8 @@ const EMPTY = {
 } as unknown as Docker
 
 it.each([
-  [imageTag(etcd.image('3.5.16')), 'build it first: ordeal images build etcd:3.5.16'],
-  [imageTag(rabbitmq.image('4.3.6')), 'build it first: ordeal images build rabbitmq:4.3.6'],
+  [imageTag(etcd.image('3.5.16')), 'build it first: ordeal images build etcd:3.5.16 --get-images build'],
+  [imageTag(rabbitmq.image('4.3.6')), 'build it first: ordeal images build rabbitmq:4.3.6 --get-images build'],
   [imageTag(LINKS_IMAGE), 'build it first: ordeal images build links'],
   ['ordeal/etcd:none', 'build it first: ordeal images build etcd'],
   ['mine:1', 'get it first: docker pull mine:1'],

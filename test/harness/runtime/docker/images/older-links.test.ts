@@ -9,7 +9,7 @@ import {
   OLDER_LINKS,
   olderLinks,
 } from '../../../../../harness/runtime/docker/images/links-image.ts'
-import { checkLauncher } from '../../../../../harness/runtime/docker/lines/launchers.ts'
+import { checkLauncher } from '../../../../../harness/runtime/docker/lines/try-launcher.ts'
 import { tryPatch } from '../../../../../harness/runtime/docker/wall-clock/clock-helper.ts'
 import { ImageEngine } from '../../../../support/image-engine.ts'
 
