@@ -21,10 +21,10 @@ function folderPage(path: string): string {
   return ['---', 'search: false', 'next: false', '---', `# ${path}`, ...links].join('\n')
 }
 
-/** Fills `folder` with everything that links lead to from the README. */
+/** Fills `folder` with everything that links lead to from the README and from the page for contributors. */
 export function copyPages(folder: string): void {
   rmSync(folder, { recursive: true, force: true })
-  const paths = new Set(['README.md'])
+  const paths = new Set(['README.md', 'CONTRIBUTING.md'])
   for (const path of paths) {
     const follow = (link: string): string => {
       const target = join(dirname(path), link)

@@ -72,8 +72,8 @@ describe('the docs', () => {
     expect(lines.map((line) => `${path}: ${line}`)).toEqual([])
   })
 
-  it('can all be reached by links from README.md', () => {
-    const reached = new Set(['README.md'])
+  it('can all be reached by links from README.md or CONTRIBUTING.md', () => {
+    const reached = new Set(['README.md', 'CONTRIBUTING.md'])
     for (const from of reached) {
       const page = PAGES.find(({ path }) => path === from)
       const targets =
@@ -83,21 +83,21 @@ describe('the docs', () => {
     expect(PAGES.map(({ path }) => path).filter((path) => !reached.has(path))).toEqual([])
   })
 
-  it('are all listed in docs/README.md, except for single findings and tables of measurements', () => {
+  it('are all listed in docs/README.md, except for single findings, tables of measurements and the pages on the code', () => {
     const index = PAGES.find(({ path }) => path === 'docs/README.md') as Page
     const listed = links(index).map((to) => join('docs', to))
-    const paths = PAGES.map(({ path }) => path).filter((path) => /^docs\/(?!findings|measured)\w+\//.test(path))
+    const paths = PAGES.map(({ path }) => path).filter((path) =>
+      /^docs\/(?!findings|measured|internals\/(architecture|tour))\w+\//.test(path),
+    )
     expect(paths.length).toBeGreaterThan(20)
     expect(paths.filter((path) => !listed.includes(path))).toEqual([])
   })
 
-  it.each([
-    ['docs/guide/', 13_000],
-    ['docs/reference/', 57_000],
-  ])('in %s have fewer than %i words', (folder, limit) => {
-    const words = PAGES.filter(({ path }) => path.startsWith(folder)).flatMap(({ text }) => text.trim().split(/\s+/))
+  it('have at most 55 000 words in the guide and the reference together', () => {
+    const manual = PAGES.filter(({ path }) => /^docs\/(guide|reference)\//.test(path))
+    const words = manual.flatMap(({ text }) => text.trim().split(/\s+/))
     expect(words.length).toBeGreaterThan(0)
-    expect(words.length).toBeLessThan(limit)
+    expect(words.length).toBeLessThanOrEqual(55_000)
   })
 
   it('name only npm scripts that exist', () => {

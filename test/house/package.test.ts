@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { hasImages } from '../../harness/contracts/system.ts'
 import { LINKS_IMAGE } from '../../harness/runtime/docker/images/links-image.ts'
 import { DEBIAN_BASE } from '../../systems/debian-base.ts'
 import { SYSTEMS } from '../../systems/index.ts'
+import { links, pages } from '../support/markdown.ts'
 import { GIT_CLONE, needs } from '../support/prerequisites.ts'
 import { ROOT, sourceFiles } from '../support/source-files.ts'
 
@@ -65,11 +66,22 @@ describe('the npm package', () => {
   it('contains the whole text of the manual, and every file of the examples', needs(GIT_CLONE), () => {
     const tracked = execFileSync('git', ['ls-files', 'docs/*.md', 'docs/examples'], { cwd: ROOT, encoding: 'utf8' })
     const paths = tracked.trim().split('\n')
-    expect(paths.filter((path) => !PACKED.includes(path))).toEqual([])
+    const forContributors = ['docs/internals/architecture.md', 'docs/internals/tour.md']
+    expect(paths.filter((path) => !PACKED.includes(path))).toEqual(forContributors)
   })
 
-  it('contains no tests, stored runs, pictures, stored measurements, scripts or TypeScript sources of the harness', () => {
-    const unwanted = /^(test|runs|scripts)\/|^docs\/.*\.(png|jsonl)$|^harness\/.*\.ts$/
+  it('contains everything that its pages link to', () => {
+    const isPacked = (target) => PACKED.some((path) => path === target || path.startsWith(join(target, '/')))
+    const targets = pages()
+      .filter(({ path }) => PACKED.includes(path))
+      .flatMap((page) => links(page).map((to) => [page.path, to.replace(/#.*/, '')]))
+      .filter(([, to]) => to !== '' && !to.includes(':'))
+    expect(targets.length).toBeGreaterThan(100)
+    expect(targets.filter(([from, to]) => !isPacked(join(dirname(from), to)))).toEqual([])
+  })
+
+  it('contains no tests, stored runs, stored measurements, scripts or TypeScript sources of the harness', () => {
+    const unwanted = /^(test|runs|scripts)\/|^docs\/.*\.jsonl$|^harness\/.*\.ts$/
     expect(PACKED.filter((path) => unwanted.test(path))).toEqual([])
   })
 })
