@@ -10,6 +10,16 @@ import { faultFamily } from '../../../nemesis/index.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { registerOutcome } from '../../support/register-cluster.ts'
 
+/** Returns a clock that skips the stalls of a busy machine, in which the short main phase could pass without a write. */
+function steadyClock() {
+  let [readMs, nowMs] = [performance.now(), 0]
+  return () => {
+    nowMs += Math.min(5, performance.now() - readMs)
+    readMs = performance.now()
+    return Math.round(nowMs * 1e6)
+  }
+}
+
 async function runOn(features, { schedule = [], attached = undefined } = {}) {
   const options = { system: 'etcd', nodes: '2', nemesis: 'none', time: '100ms' }
   const scenario = { ...scenarioFromOptions(options, 1), attached, pace: undefined }
@@ -41,7 +51,7 @@ async function runOn(features, { schedule = [], attached = undefined } = {}) {
     versions: {},
     leftOut: [],
     replay: '',
-    monotonicNs: () => Math.round(performance.now() * 1e6),
+    monotonicNs: steadyClock(),
     machineNs: (timeNs) => timeNs,
   })
   return { record, facts, store }

@@ -14,7 +14,7 @@ async function gate(include, before?, run = {}) {
   const failure = { kind: 'lost-write', cause: '', witness: '', repeat: '' }
   const failed = { seed: 1, verdict: 'invalid', status: 'failed', found: ['lost-write'], failure, ...run }
   const attempts = cells.map((_, cell) => ({ ...failed, cell }))
-  const journal = { id: 'a', plan: { cells }, shard: { index: 1, total: 1 }, attempts, isFinished: true }
+  const journal = { id: 'a', plan: { cells, identity: {} }, shard: { index: 1, total: 1 }, attempts, isFinished: true }
   if (before === undefined) return combine([journal])
   const baseline = parseBaseline(before)
   return withComparison(combine([withOldFailuresPassed(journal, baseline)]), baseline, journal.plan)
