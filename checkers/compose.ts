@@ -66,6 +66,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   impossibleFaults: 1,
   ownFamilies: 1,
   isOwnCode: 1,
+  mayHaveOutbox: 1,
   expectsFinalPhase: 1,
   hasClosingPhase: 1,
   readsMayBeOld: 1,

@@ -271,12 +271,17 @@ export function serviceCause(
     causesSentence(mistakes),
     step.name === 'kill-brokers' && step.lost.length > 0 && 'Unsafe settings of the brokers can cause such a loss too.',
   ]
-  const where = `${(record.app ?? record.appLosses)?.outboxWaitMs ? "the service's outbox, if it has one, and in " : ''}the instances' logs`
   const search =
     step.name === 'faults'
       ? `Run the test with --nemesis ${SERVICE_STEPS}, whose steps tell the usual mistakes apart.`
-      : `Look for input ${step.lost[0]} in ${where}. ${ruleFor(step, record)}`
+      : whereToLook(step, record)
   return { why: why.filter(Boolean).join(' '), next: fixes.join(' ') || search }
+}
+
+/** Returns the next step for a missing input whose trail proves no cause. */
+export function whereToLook(step: TriedStep, record: RunRecord): string {
+  const outbox = (record.app ?? record.appLosses)?.outboxWaitMs ? "the service's outbox, if it has one, and in " : ''
+  return `Look for input ${step.lost[0]} in ${outbox}the instances' logs. ${ruleFor(step, record)}`
 }
 
 function ruleFor({ name }: TriedStep, record: RunRecord): string {

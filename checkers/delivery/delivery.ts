@@ -36,9 +36,10 @@ export const delivery: Checker = {
   anomalies: DELIVERY_ANOMALIES,
   applies: ({ schema }) => 'produce' in schema || 'no test of your own code recorded messages',
   twin: recheckDelivery,
-  check(history): CheckResult {
+  check(history, facts): CheckResult {
     const final = finalPhaseStart(history) ?? Infinity
-    const judged = topicsOf(history).map((topic) => judge(history, topic, final))
+    const fate = facts.mayHaveOutbox ? 'still missing' : 'lost'
+    const judged = topicsOf(history).map((topic) => judge(history, topic, final, fate))
     if (judged.length === 0) return undecided(NAME, because('test-incomplete', 'no message was recorded'))
     const anomalies = judged.flatMap((each) => each.anomalies)
     // The recorders of one topic share their messages, each of which counts once.
@@ -68,11 +69,11 @@ type Judged = {
 }
 
 /** If the kind of the final read is open, only what holds for both kinds counts. A list of results demands more. */
-function judge(history: History, topic: Topic, final: number): Judged {
+function judge(history: History, topic: Topic, final: number, fate: string): Judged {
   const kind = finalReadOf(topic)
-  const judged = judgeAs(kind ?? 'broker', history, topic, final)
+  const judged = judgeAs(kind ?? 'broker', history, topic, final, fate)
   if (kind !== undefined) return judged
-  const strict = judgeAs('results', history, topic, final)
+  const strict = judgeAs('results', history, topic, final, fate)
   const further = strict.anomalies.filter(({ name }) => !judged.anomalies.some((each) => each.name === name))
   const doubts = further.map(({ name, sentence }): Doubt => ({ ...doubtAboutFinalRead(topic, sentence), mayBe: name }))
   if (judged.doubts.length + doubts.length === 0)
@@ -80,7 +81,7 @@ function judge(history: History, topic: Topic, final: number): Judged {
   return { ...judged, doubts: [...judged.doubts, ...doubts] }
 }
 
-function judgeAs(kind: FinalReadOf, history: History, topic: Topic, final: number): Judged {
+function judgeAs(kind: FinalReadOf, history: History, topic: Topic, final: number, fate: string): Judged {
   const { key, rules, read = topic.broker, sent, acknowledged } = topic
   const fates = fatesOf(topic, final, kind)
   const { due, arrivals, results, lost = [], waiting = [], unsure = [] } = fates
@@ -106,7 +107,12 @@ function judgeAs(kind: FinalReadOf, history: History, topic: Topic, final: numbe
     rules.consumer && results === undefined
       ? 'The consumer has not handled, and will not get,'
       : 'The final read did not find'
-  report('lost-message', lost, `${shareText(lost, due, key)} lost. ${lacks} ${idsOf(lost)}`, read && [read.invocation])
+  report(
+    'lost-message',
+    lost,
+    `${shareText(lost, due, key)} ${fate}. ${lacks} ${idsOf(lost)}`,
+    read && [read.invocation],
+  )
   report('unexpected-message', unsent, `${got} ${idsOf(unsent)}, which the test never recorded as sent`)
   if (!rules.duplicates)
     report(

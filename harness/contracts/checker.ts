@@ -43,6 +43,8 @@ export type RunFacts = {
   readonly ownFamilies?: OwnFamilies | undefined
   /** A test of the user's own code has recorded the history. */
   readonly isOwnCode?: true
+  /** The user's application may keep messages in an outbox, so one that the final read lacks may still come. */
+  readonly mayHaveOutbox?: true | undefined
   /** True if the run was meant to end with a phase of final reads, after all faults were healed. */
   readonly expectsFinalPhase: boolean
   /** The final reads came after the closing phase had waited for the system to serve. Files and the runs of earlier releases lack this. */

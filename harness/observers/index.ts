@@ -30,6 +30,7 @@ export function observedFacts(record: RunCircumstances | undefined): Partial<Run
     conditions: record?.conditions,
     hasClosingPhase: record?.closing && true,
     impossibleFaults: record?.impossibleFaults,
+    mayHaveOutbox: record?.appLosses?.outboxWaitMs === undefined ? undefined : true,
   }
 }
 

@@ -10,7 +10,7 @@ import type { ServiceMistake, TriedStep } from '../../harness/core/results/servi
 import { instancesOf } from '../../harness/core/service.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed } from '../format.ts'
-import { fixOf, serviceCause } from '../service-steps.ts'
+import { fixOf, serviceCause, whereToLook } from '../service-steps.ts'
 
 export type CodeAdvice = { readonly why?: string | undefined; readonly next: string; readonly headline?: string }
 /** What the run showed, if anything, and the mistakes that it leaves to be ruled out. */
@@ -38,7 +38,11 @@ export function ownCodeCause(record: RunRecord, history: History, { name, key }:
   const tells = (step: TriedStep) => step.mistake !== undefined || (step.name !== 'faults' && step.lost.length > 0)
   const isExplained = name === 'lost-message' && appLosses?.key === key && appLosses?.steps.some(tells)
   if (isExplained) return serviceCause(record, 'lost-input')
+  // A test that reads its messages only at the end cannot blame a step, and an outbox may still have them.
+  const unblamed =
+    name === 'lost-message' && appLosses?.outboxWaitMs ? appLosses.steps.find(({ lost }) => lost.length > 0) : undefined
   const [why, ...mistakes] = name === 'lost-message' ? causeOfLoss(record, history, topic) : causeOfDuplicate(topic)
+  if (unblamed !== undefined) return { why, next: whereToLook(unblamed, record) }
   return {
     why,
     next: `Check whether your code follows this advice. ${mistakes.map((each) => fixOf(each, record)).join(' ')}`,

@@ -40,7 +40,7 @@ function outcomeOf(
       ...(isListFirst ? reads.toReversed() : reads),
     ].flat(),
   )
-  const { verdict, anomalies, doubts = [] } = delivery.check(history)
+  const { verdict, anomalies, doubts = [] } = delivery.check(history, {})
   const names = anomalies.map(({ name }) => name)
   expect(delivery.twin(history).map(({ name }) => name)).toEqual(names)
   return [verdict, ...names, ...doubts.map(({ code }) => code)].join(' ')

@@ -78,7 +78,9 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     ['clears-early', ['lost-input', 'row-without-event'], undefined, "in the service's outbox, if it has one"],
   ])('as %s has %j because of %s', async ([style, names, mistake, words], { expect }) => {
     const result = await tested(style, 'kill-before-output')
-    expect(result).toMatchObject({ names, mistakes: [mistake], text: expect.stringContaining(words) })
+    expect(result).toMatchObject({ names, text: expect.stringContaining(words) })
+    // A kill may also catch other inputs, at requests that prove no cause.
+    expect(result.mistakes.filter(Boolean)).toEqual(mistake ? [mistake] : [])
     expect(result.text).toContain(
       'Every instance had restarted, later inputs had had their results, and nothing had moved for 2.0 s',
     )
@@ -107,7 +109,8 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
 
   it('skips such an event under cluster() too', async ({ expect }) => {
     const { text } = await underCluster('highest-id', 'slow-database')
-    expect(text).toMatch(/[1-9]\d* missing.*slowed one connection.*must not read on from the highest number/i)
+    expect(text).toMatch(/still missing.*to a database was slow.*Look for input \d+ in the service's outbox/)
+    expect(text).not.toMatch(/(was|were) lost/)
   })
 
   it('must have an event in each place of --to, or in none', async ({ expect }) => {
@@ -133,9 +136,9 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     )
   })
 
-  it('gets its step and its trail under cluster(), where the test acknowledges each row', async ({ expect }) => {
+  it('gets its trail under cluster(), where the test acknowledges each row', async ({ expect }) => {
     const { text } = await underCluster('row-first', 'kill-before-output')
-    expect(text).toMatch(/Ordeal killed the service.*Input \d+: on app\d, a request to .* an output was held/)
+    expect(text).toMatch(/Look for input.*Input \d+: on app\d, a request to .* an output was held/)
     expect(text).toContain('restarted its instances, sent further messages, and waited up to 1s more')
   })
 

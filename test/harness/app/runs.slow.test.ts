@@ -24,7 +24,13 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
   it('passes a correct service that exits at every error, and counts its duplicates', async () => {
     const { verdict, reasons, app } = await tested('exits')
     expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
-    expect(app.steps.map(({ outcome }) => outcome)).toEqual([...Array(4).fill('reached'), 'not-checked', 'reached'])
+    expect(app.steps.map(({ outcome }) => outcome)).toEqual([
+      ...Array(4).fill('reached'),
+      'not-checked',
+      'reached',
+      'not-checked',
+      'not-checked',
+    ])
     expect(app.steps[2].twice).not.toEqual([])
     expect(app.exits).toBe(4)
   })
