@@ -68,9 +68,18 @@ export function recorded(run: OpenedRun): { readonly record: RunRecord; readonly
   const { history } = readRunHistory(run.historyPath)
   const isWhole = run.record !== undefined && whyCutOff(history, run.record) === undefined
   const record = isWhole || !isKnownWorkload(run.scenario.workload) ? storedRecord(run) : run.judge(run, history)
-  // The records of earlier releases do not say what the replicas answered.
-  const results = withNamedDamage(record, history)
-  return { history: shownHistory(history, results), record: { ...record, results } }
+  return withLaterFindings(record, history)
+}
+
+/** Adds what earlier releases did not derive from the history. earlier-records.ts has already added all that needs no history. */
+function withLaterFindings(
+  record: RunRecord,
+  whole: History,
+): { readonly record: RunRecord; readonly history: History } {
+  const results = withNamedDamage(record, whole)
+  const history = shownHistory(whole, results)
+  const outages = record.service === undefined && outageFields(history, record)
+  return { history, record: { ...outages, ...record, results } }
 }
 
 /** Returns the record in the run's folder. Throws UsageError NO_RECORD if there is none. */
@@ -88,8 +97,5 @@ export function rewriteReports(directory: string): readonly FailedReport[] {
     const { record, history } = judgeStored(directory)
     return writeScriptReports(directory, record, history, commandOfPages())
   }
-  const { record, history } = recorded(stored)
-  // Results stored by an earlier release do not list outages, so compute those from the history.
-  const complete = record.service ? record : { ...outageFields(history, record), ...record }
-  return writePasteableReports({ directory, record: complete, history })
+  return writePasteableReports({ directory, ...recorded(stored) })
 }
