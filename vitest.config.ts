@@ -9,6 +9,7 @@ import {
   HOUSE_TESTS,
   MAX_WORKERS,
   NO_IMAGES,
+  NODE_LOADER,
   REAL_IMAGES,
   REAL_RUNS,
   SLOW_TESTS,
@@ -38,10 +39,10 @@ const config: ViteUserConfig = defineConfig({
       ...unitProjects('slow-background', { include: BACKGROUND_TESTS }, BACKGROUND_TIMEOUT_MS),
       // The next two inherit the user's choice of how to get images. Projects begin in the order of their names, so the images
       // are built beside the quick tests. The runs wait until both have freed the cores.
-      { ...FROM_SOURCE, test: { name: 'images', setupFiles, include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },
+      { ...FROM_SOURCE, test: { ...NODE_LOADER, name: 'images', include: [REAL_IMAGES], maxWorkers: MAX_WORKERS } },
       {
         ...FROM_SOURCE,
-        test: { name: 'real-runs', setupFiles, include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } },
+        test: { ...NODE_LOADER, name: 'real-runs', include: [REAL_RUNS], maxWorkers: 1, sequence: { groupOrder: 1 } },
       },
       {
         ...FROM_SOURCE,

@@ -7,8 +7,10 @@ import { expectValidUnderKill } from './support/short-real-run.ts'
 
 const OTHER_SYSTEMS = SHIPPED_SYSTEMS.flatMap(({ name }) => (name === 'etcd' ? [] : `/systems/${name}/`))
 
-it('a real cluster of etcd is valid when its leader is killed, and the run loads no simulator, scenario or other system', // A build takes minutes. The build and the run have time limits of their own.
-{ timeout: NO_TIMEOUT }, async (context) => {
+// A build takes minutes. The build and the run have time limits of their own.
+const UNLIMITED = { timeout: NO_TIMEOUT }
+
+it('a run of real etcd is valid, and loads no other system and no simulator', UNLIMITED, async (context) => {
   const run = { system: 'etcd', workload: 'register', role: 'leader', env: listingModules() }
   const loaded = await expectValidUnderKill(run, context)
   expect(loaded).toContain('/systems/etcd/system.ts')

@@ -1,7 +1,6 @@
 /**
  * Makes vitest's projects for the tests that need no engine. Starting a process and loading the sources takes longer than
- * most test files do, so files share their process unless they need one of their own. Node imports the sources itself,
- * which is faster than vitest's module runner.
+ * most test files do, so files share their process unless they need one of their own.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,6 +11,7 @@ import {
   HOUSE_TESTS,
   MAX_WORKERS,
   NO_IMAGES,
+  NODE_LOADER,
   REAL_IMAGES,
   REAL_RUNS,
 } from './vitest-settings.ts'
@@ -41,7 +41,7 @@ const OWN_PROCESS = [
   'test/harness/run/servers/attempts.test.ts',
   'test/harness/run/servers/whole-runs.test.ts',
   'test/harness/run/closing/entries.test.ts',
-  'test/harness/run/closing/leader-turns.test.ts',
+  'test/harness/run/closing/leader-turns.slow.test.ts',
   'test/harness/workloads/compacted-log.test.ts',
   'test/harness/scenario/compose-option.slow.test.ts',
   // They depend on which engine the process has used before.
@@ -63,7 +63,7 @@ const common = {
   // test/checkers/support/planted.ts loads its copies of porcupine-ts as vm modules.
   execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
 }
-const native = { ...common, experimental: { viteModuleRunner: false, nodeLoader: false } }
+const native = { ...common, ...NODE_LOADER }
 
 type Files = { readonly include: readonly string[]; readonly exclude?: readonly string[] }
 

@@ -36,3 +36,8 @@ export const HOUSE_TESTS = 'test/house/**/*.test.ts'
 
 /** Some tests wait in real time for servers and deadlines. On two cores, a third worker uses the core that they leave idle. */
 export const MAX_WORKERS: number = Math.max(3, availableParallelism() - 1)
+
+/** Node imports the sources itself, which is faster than vitest's module runner. */
+export const NODE_LOADER: NonNullable<ViteUserConfig['test']> = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+}
