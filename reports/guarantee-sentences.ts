@@ -22,6 +22,8 @@ const HOLDS: Readonly<Record<string, string>> = {
   leadership: 'the election keeps the promises of its system, and one leader remains after the last heal',
   'lease-expiry': 'a key lives at least for the TTL of its lease, counted from the last acknowledged keep-alive',
   log: 'every acknowledged record stays at its offset, once and in order, and no poll skips it',
+  tables: 'every replica of a compacted log has the last acknowledged value of each key, and no deleted or aborted one',
+  topology: 'every node shows the acknowledged objects, no deleted one, and nothing of a former life',
   watch: 'a watch gets every event from its start, once, in order and in whole transactions',
   isolation: 'some order of the transactions explains every read, by the rules of the isolation level',
   'settled-linearizability':

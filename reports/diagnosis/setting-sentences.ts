@@ -2,7 +2,7 @@
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { Declared } from '../../harness/core/results/declared.ts'
-import { chosenSettings, declaredFor, knownSystem, type TestedSetup } from '../declared.ts'
+import { chosenSettings, declaredFor, shippedSystem, type TestedSetup } from '../declared.ts'
 import { listed } from '../format.ts'
 import { omittedKeySentences } from '../safety-sentences.ts'
 
@@ -96,7 +96,8 @@ function weakerGuarantee(tested: TestedSetup, rows: readonly PromiseRow[], decla
 
 export function defectSentences({ system, settings: { bug } }: TestedSetup): readonly string[] {
   if (bug === undefined || bug === 'none') return []
-  const known = knownSystem(system)
+  // A plugin's description is not stored, and a report must not depend on what is loaded.
+  const known = shippedSystem(system)
   const description = known?.runtime === 'sim' ? known.describeBug?.(bug) : undefined
   const [mistake] = description?.split(/ \(|\.(?: |$)/) ?? []
   return [`Deliberate defect: ${mistake?.replace(/^./, (letter) => letter.toLowerCase()) ?? bug}.`]

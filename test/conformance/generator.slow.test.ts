@@ -127,6 +127,9 @@ const NAMED: readonly (readonly [string, Generator])[] = [
  */
 const ANSWERS: { readonly [f: string]: Json } = {
   leads: { token: 1 },
+  put: [1, ['k', 1]],
+  'read-table': { rows: [], next: 2, end: 2 },
+  'read-object': { exists: false },
   change: { revision: 2, previous: [] },
   'watch-stream': { watches: [{ created: 1, messages: [{ progress: 2 }] }] },
 }

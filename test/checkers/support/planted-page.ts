@@ -21,7 +21,7 @@ export function plantedPage(search: readonly Plant[]): string {
   return `# Errors planted in porcupine-ts
 
 ${ofSearch.length + ofDeciders.length + ofExplanation.length} copies of \
-[porcupine-ts](../../../checkers/porcupine-ts/README.md), each with one error in one rule. The package's tests
+porcupine-ts (\`checkers/porcupine-ts/README.md\`), each with one error in one rule. The package's tests
 catch every one of these errors. Paths are below \`checkers/porcupine-ts/src\`.
 
 ## Search
