@@ -73,7 +73,7 @@ const projectIn = (path) => parse(readFileSync(path, 'utf8'), { merge: true })
 const vendorOf = (service) => service.image?.split(':')[0]
 
 /** Rewrites the compose files in the folder. */
-export function useOwnImages(folder) {
+function useOwnImages(folder) {
   for (const name of readdirSync(folder).filter((each) => /^compose.*\.yaml$/.test(each))) {
     const project = projectIn(join(folder, name))
     for (const service of Object.values(project.services)) {

@@ -5,6 +5,7 @@
  * A consumer may read a value, and find its tombstone already cleaned away. By then the value is gone too, so the next read differs. Each
  * client therefore reads until two tables in a row are the same.
  */
+
 import { DONE, type Generator, type GeneratorEvent } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
 import type { Random } from '../../core/random.ts'
@@ -23,6 +24,7 @@ import { eachWorker } from '../../generator/each-worker.ts'
 import { limit } from '../../generator/limit.ts'
 import { phases } from '../../generator/phases.ts'
 import { restAfterFail } from '../../generator/rest-after-fail.ts'
+import { clients } from '../../generator/route.ts'
 import { source } from '../../generator/source.ts'
 import { pending } from '../../generator/steps.ts'
 import { untilOk } from '../../generator/until-ok.ts'
@@ -60,7 +62,9 @@ export function finalTables(context: WorkloadContext, known: Known = { unused: F
       // In the turn of a replica, the log has its end already, and must stay as the other replicas have shown it.
       const writes = known.end === undefined ? lastWrites(context, known.unused) : []
       const readers = { ...context, readers: context.nodes ?? context.concurrency }
-      return phases(...writes, byEachClient(readers, reading({ end: known.end }))).next(now)
+      return phases(...writes.map((each) => clients(each)), byEachClient(readers, reading({ end: known.end }))).next(
+        now,
+      )
     },
     update(event) {
       const values = event.type === 'invoke' ? recordsOf(event).map(([, value]) => (value ?? 0) + 1) : []

@@ -66,9 +66,11 @@ function inRound(round: Round): Generator {
       return beginRound({ lives: new Map(open), readers, lateNs }, now.timeNs + PAUSE_NS).next(now)
     },
     update(event) {
-      const { type, key = '', worker, value } = event
+      const { type, f, key = '', worker, value } = event
       const known =
-        type === 'ok' && new Map(answers).set(key, new Map(answers.get(key)).set(worker, value as ObjectState))
+        type === 'ok' &&
+        f === READ_OBJECT &&
+        new Map(answers).set(key, new Map(answers.get(key)).set(worker, value as ObjectState))
       return inRound({ ...round, answers: known || answers, reads: reads?.update(event) })
     },
   }
