@@ -62,7 +62,7 @@ const HAS_PLACEHOLDER = /\{[a-z-]+(:[^{}\s]*)?\}/
 /** Each of these matches what precedes the name of a field, the name, what lies before its value, and the value. */
 const LITERAL_FIELDS = [
   // A header on a line of its own, with and without quotes. A line such as `password: $NAME` is part of a here-document.
-  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40}["'])([^\r\n]{1,4096})(?=["'][ \t]{0,40}$)/gm,
+  /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40}["'])([^\r\n]{1,4096})(?=["'])/gm,
   /^([ \t]{0,40})([\w-]+)([ \t]{0,40}:[ \t]{0,40})(?![ \t"']|\$[A-Z_]+$)([^\r\n]{1,4096})/gm,
   // The options of curl in single quotes.
   /((?:-H|--header)[= ]{0,9}')([\w-]+)(: {0,9})([^']{1,4096})/g,

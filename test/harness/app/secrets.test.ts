@@ -66,6 +66,7 @@ it("hides the secrets of a service's files and variables, and refuses no plan be
 it.each([
   '---\nX-Api-Key: TULIP\n---\n{"id": {id}}',
   '---\r\nx-auth-token: "TULIP"\r\n---\r\n{id}',
+  '---\nX-Api-Key: "TULIP" # for tests\n---\n{id}',
   '---\nAuthorization: Token TULIP\n---\n{id}',
   '---\nCookie: order={id}; session=TULIP\n---\n{id}',
   '{"id": {id}, "card": {"password": "TULIP"}}',
