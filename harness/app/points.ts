@@ -43,7 +43,7 @@ export function busyPlaces({ requestsTo }: Trails, handled: number): readonly st
   return [...requestsTo].flatMap(([place, requests]) => (2 * requests >= handled ? place : []))
 }
 
-/** Each sample has the requests of a single input. A rank that one of them lacks belongs to a poller or a timer. */
+/** Returns a point for each request that every sampled input caused. Any other request came from a poller or a timer. */
 export function rankedPoints(samples: readonly (readonly Rank[])[]): readonly ServicePoint[] {
   const isLike = (a: Rank) => (b: Rank) => a.place === b.place && a.number === b.number && a.follows === b.follows
   const usual = (samples.at(-1) ?? []).filter((rank) => samples.every((each) => each.some(isLike(rank))))

@@ -17,7 +17,7 @@ export type Rank = {
 /** Returns the rank of the next request on one connection. The caller leaves out the bytes of a request that names an input. */
 export type RankReader = (bytes: Buffer | undefined, text: string | undefined) => Rank | undefined
 
-/** The requests without faults show what repeats. A long test would only fill the memory with more. */
+/** Only this many different requests are remembered. The first ones already show which requests a poller repeats. */
 const KNOWN_MAX = 20_000
 
 export class Ranks {

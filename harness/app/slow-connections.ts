@@ -7,7 +7,7 @@ import { BROKERS } from '../core/results/service.ts'
 import type { App } from './app.ts'
 import type { TracedRequest } from './trails.ts'
 
-/** A poller must get its turn within one delay, but the service's own timeouts should not end the transaction. */
+/** A request is delayed long enough for the outbox to be polled once, but not so long that the service gives its transaction up. */
 const DELAY_MS = { least: 1_500, most: 8_000 }
 const LOOK_AGAIN_MS = 50
 

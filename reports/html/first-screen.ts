@@ -39,7 +39,7 @@ import {
 } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
 import { damagesOf } from '../total-sentences.ts'
-import { withTrust } from '../trusting-command.ts'
+import { typedCommand } from '../trusting-command.ts'
 import { clipped, LONGEST_SENTENCE } from '../visible.ts'
 import {
   bulletList,
@@ -105,7 +105,7 @@ export function banner(
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
   const isOfOutage = diagnosis?.lead.anomaly.name === LONG_OUTAGE
-  const typed = (line: string): string => (needsTrust ? withTrust(line) : line).replace(/^ordeal(?= )/, () => command)
+  const typed = (line: string): string => typedCommand(line, command, needsTrust)
   const [picture, ...otherPictures] = pictures(record, history, faults, colour, diagnosis).filter(Boolean)
   // With `--nemesis crash-points`, the diagram of the services already marks the cut link.
   const partitions = diagnosis && record.crashPoints === undefined && partitionPictures(diagnosis.faults, record)

@@ -4,7 +4,7 @@ import { quoted } from '../../harness/core/replay-command.ts'
 import { capitalized } from '../format.ts'
 import { definition, details } from '../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../html/markup.ts'
-import { withTrust } from '../trusting-command.ts'
+import { typedCommand } from '../trusting-command.ts'
 import { type FailureRow, failureTitle, nextCommandOf } from './rows.ts'
 import { addressOf, linked, outcomeTag } from './run-table.ts'
 
@@ -19,9 +19,8 @@ export function failureCard(row: FailureRow, { number, file, command, picture }:
     html`<span class="soft small">${file}:${row.cell.line}</span>`,
   ]
   const rows = row.rows.map(({ label, text }) => definition(capitalized(label), text))
-  const inProject = row.repeat.replace(/^ordeal(?= )/, () => command)
-  const onFolder = (line: string): string =>
-    (row.needsTrust ? withTrust(line) : line).replace(/^ordeal(?= )/, () => command)
+  const inProject = typedCommand(row.repeat, command)
+  const onFolder = (line: string): string => typedCommand(line, command, row.needsTrust)
   const next = nextCommandOf(row)
   const body = ownLines(
     html`<div class="finding-head">${head}</div>`,

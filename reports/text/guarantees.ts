@@ -219,8 +219,8 @@ function attemptLines(
   const facts = record.facts.map((fact) => ({ ...fact, sentence: withNodeNames(record, fact.sentence) }))
   const open = facts.filter(({ status }) => status !== 'proved')
   const steps = (record.sequence?.steps ?? []).map((step, i) => stepLine(step, i + 1, paint))
-  const linesOf = (told: readonly string[], shown: readonly Fact[]) =>
-    [...stopped, ...told, ...shown.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
+  const linesOf = (stepLines: readonly string[], shown: readonly Fact[]) =>
+    [...stopped, ...stepLines, ...shown.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
   // The steps already tell what the proved facts say.
   const whole = linesOf(steps, steps.length > 0 ? open : facts)
   return whole.length <= mostLines ? whole : [...linesOf([], open), '  … the report has all facts']
