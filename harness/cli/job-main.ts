@@ -35,6 +35,7 @@ const observer: Observer = {
   },
   onMessage: (text) => send({ kind: 'message', text }),
   onViolation: () => send({ kind: 'violation' }),
+  onInterim: (soFar) => send({ kind: 'interim', soFar }),
   onStep: (text) => send({ kind: 'progress', text }),
   onProgress(text, isUrgent = false) {
     if (!isUrgent && performance.now() - current.shownAtMs < PROGRESS_MS) return

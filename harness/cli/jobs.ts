@@ -24,6 +24,7 @@ export type JobOrder =
 export type JobNews =
   | PoolAnswer
   | { readonly kind: 'violation' }
+  | { readonly kind: 'interim'; readonly soFar: unknown }
   | { readonly kind: 'trials'; readonly trials: TrialResults }
   | { readonly kind: 'begun' | 'started' | 'message' | 'progress'; readonly text: string; readonly isUrgent?: boolean }
 
@@ -75,6 +76,7 @@ class Jobs<Task, Result> {
       if ('result' in news) return resolve(news.result as Result)
       if ('error' in news) return reject(errorOf(news.error))
       if (news.kind === 'trials') return adoptTrialResults(news.trials)
+      if (news.kind === 'interim') return observer.onInterim?.(news.soFar)
       if (news.kind === 'violation') {
         isViolated = true
         return onViolation?.()

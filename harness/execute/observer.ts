@@ -23,6 +23,8 @@ export type Observer = {
   readonly onProgress?: (text: () => string, isUrgent?: boolean) => void
   /** This callback is called once, when a checker that follows the run first sees a violation. */
   readonly onViolation?: () => void
+  /** This callback receives the result so far of long work, so that an interruption need not lose it. */
+  readonly onInterim?: (result: unknown) => void
   /** This callback receives the lines that must stay on the screen, such as warnings. */
   readonly onMessage?: (line: string) => void
   /** This function wraps long synchronous work, so that the command line can let Ctrl-C end the process during it. */

@@ -136,7 +136,9 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     await sleep(Math.max(0, turn.startMs - budget.nowMs), undefined, { signal })
     const images = imagesOf(turn.cell, cellObserver)
     await images.catch(() => {}) // `runTurn` records this error.
-    const limited = { ...cellObserver, signal: AbortSignal.any([signal, budget.timeUp]) }
+    // A pod sends its folders only when a turn ends, so its journal could not name them earlier.
+    const onInterim = (soFar: unknown) => onEntry ?? appendToJournal(directory, interimEntry(turn, soFar, directory))
+    const limited = { ...cellObserver, onInterim, signal: AbortSignal.any([signal, budget.timeUp]) }
     const { attempt, ending } = await runTurn(turn, keeping, withPages, limited, images)
     signal.throwIfAborted()
     if (onEntry) onEntry(attempt)
@@ -160,6 +162,12 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     else running.set(turn, take(turn))
     turn = budget.isSpent ? undefined : scheduler.next(budget.nowMs)
   }
+}
+
+/** Ctrl-C writes the reports from the journal, so it gets what a follow-up has found so far. The last entry will have the time. */
+function interimEntry({ cell }: SuiteTurn, soFar: unknown, directory: string): JournalEntry {
+  const { kinds: _, forms: __, folder = directory, ...run } = soFar as CellRun
+  return { cell, ...run, folder: relative(directory, folder), seconds: 0 }
 }
 
 /** Waits until one of the runs ends. With `polls`, it waits no longer than until the scheduler should be asked again. */

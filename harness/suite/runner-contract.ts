@@ -50,7 +50,13 @@ export type CellRunner = {
 }
 
 /** Asks to repeat and shrink one finding of a run. The run's `folder` is relative to that of its shard. */
-export type FollowUpOrder = { readonly run: TimedRun; readonly finding: string; readonly budgetMs: number }
+export type FollowUpOrder = {
+  readonly run: TimedRun
+  readonly finding: string
+  readonly budgetMs: number
+  /** The names of the findings that the exploration has already. A try that shows another one is kept. */
+  readonly found: readonly string[]
+}
 
 /** Steers an exploration by what its runs have found. Only the process that schedules the runs uses it. */
 export type Guide = {

@@ -83,6 +83,7 @@ function rowsOfFindings(cell: CellResult, changes: readonly CellChange[]): reado
       status: 'failed',
       seeds,
       folder: folderOf(finding),
+      ...(cell.exploration?.needsTrust && { needsTrust: true }),
       isNew,
       newKinds: isNew ? [name] : [],
     }

@@ -16,12 +16,15 @@ export type CommandOptions = {
   readonly env?: Readonly<Record<string, string>>
   /** The path of the Node executable to use. By default it is the one that runs the tests. */
   readonly node?: string
+  /** Aborting this signal is like pressing Ctrl-C. */
+  readonly interrupt?: AbortSignal
 }
 
 /** Runs `ordeal` with these arguments in a child process, and waits for it to end. */
 export function ordeal(args: readonly string[], options: CommandOptions = {}): Promise<Ended> {
   const { cwd = ROOT, env = {}, node = process.execPath } = options
   const child = spawn(node, [SHIM, ...args], { cwd, env: { ...process.env, NO_COLOR: '1', ...env } })
+  options.interrupt?.addEventListener('abort', () => child.kill('SIGINT'))
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))

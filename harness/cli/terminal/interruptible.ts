@@ -34,7 +34,7 @@ type Work = {
 
 /** The observer that the command line passes to the application. It shows progress on the status line. */
 export type Terminal = Required<
-  Omit<Observer, 'testName' | 'onBegun' | 'onStarted' | 'onViolation' | 'runsAtOnce' | 'wantsEnd'>
+  Omit<Observer, 'testName' | 'onBegun' | 'onStarted' | 'onViolation' | 'onInterim' | 'runsAtOnce' | 'wantsEnd'>
 > & {
   readonly status: StatusLine
   close(): Promise<void>

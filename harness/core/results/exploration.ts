@@ -17,6 +17,8 @@ export const scopeSchema = v.object({
   /** The faults and settings that no seed can draw, with the reason and the remedy. */
   untested: v.array(v.object({ what: texts, why: v.string() })),
   failsOnUnspecified: v.exactOptional(v.literal(true)),
+  /** The runs use the user's code or images, so another machine opens their folders only with --trust-plugins. */
+  needsTrust: v.exactOptional(v.literal(true)),
 })
 
 /** The test that a seed stands for. `settings` has only those that were drawn. */
@@ -73,6 +75,8 @@ const occurrenceSchema = v.object({
   isOfObservation: v.exactOptional(v.literal(true)),
   /** The bugs of the system's list that have this symptom. */
   bugs: texts,
+  /** If present, the draw itself did not show it, but a try of a follow-up did. This is the try's folder, relative to the draw's. */
+  ofTry: v.exactOptional(v.string()),
   followUp: v.exactOptional(followUpSchema),
 })
 
@@ -160,6 +164,11 @@ export function knownAs(
 
 export function drawsIn({ concluded, inconclusive }: ExplorationResult): number {
   return inconclusive.reduce((sum, { seeds }) => sum + seeds.length, concluded)
+}
+
+/** Returns the folder of the run that showed the finding, given that of its draw. */
+export function shownIn(drawFolder: string, { ofTry }: Occurrence): string {
+  return ofTry === undefined ? drawFolder : `${drawFolder}/${ofTry}`
 }
 
 /** Returns the folder from which the finding repeats best: that of its smallest plan, or else that of its example. */

@@ -12,11 +12,10 @@ import type { Observer } from '../observer.ts'
 import type { FailedRun } from './failed-run.ts'
 import { search } from './search.ts'
 import { ShrunkFolder } from './shrunk-folder.ts'
-import { type ExampleRun, ShrinkTries } from './tries.ts'
+import { type ExampleRun, ShrinkTries, type TryOptions } from './tries.ts'
 
-export type ShrinkRunOptions = {
+export type ShrinkRunOptions = TryOptions & {
   readonly out: string
-  readonly budgetMs: number
   /** How often the result is run afresh, and without each of its parts. The default is five. */
   readonly freshTries?: number
   /** This callback receives the best result so far, which is on disk by then. */
@@ -38,7 +37,7 @@ export async function shrinkRun(
     `the folder ${scratch}`,
   )
   let shrunk: ShrunkPlan | undefined
-  const tries = new ShrinkTries(failed, scratch, options.budgetMs, observer)
+  const tries = new ShrinkTries(failed, scratch, options, observer)
   const folder = new ShrunkFolder(failed, options.out, observer)
   try {
     const { isCutShort } = await search(failed.timeline, failed.period, {

@@ -18,6 +18,12 @@ const FAILURES_MAX = 3
 
 export type ExampleRun = Pick<FinishedRun, 'directory' | 'record'>
 
+export type TryOptions = {
+  readonly budgetMs: number
+  /** This callback receives each try that reached a verdict, while its folder still exists. */
+  readonly onTried?: (run: FinishedRun) => void
+}
+
 export class ShrinkTries {
   /** The number of tries that reached a verdict. */
   count = 0
@@ -26,6 +32,7 @@ export class ShrinkTries {
   readonly #failed: FailedRun
   readonly #folder: string
   readonly #observer: Observer
+  readonly #onTried: TryOptions['onTried']
   readonly #endMs: number
   readonly #timeUp: AbortSignal
   readonly #examples = new Map<string, ExampleRun>()
@@ -35,11 +42,12 @@ export class ShrinkTries {
   readonly #overheadsMs: number[] = []
 
   /** Each run of a candidate fault schedule gets its own subfolder of `folder`. */
-  constructor(failed: FailedRun, folder: string, budgetMs: number, observer: Observer) {
+  constructor(failed: FailedRun, folder: string, { budgetMs, onTried }: TryOptions, observer: Observer) {
     this.#failed = failed
     this.#started = new Set([failed.timeline.settings.join()])
     this.#folder = folder
     this.#observer = observer
+    this.#onTried = onTried
     this.#endMs = performance.now() + budgetMs
     this.#timeUp = AbortSignal.timeout(Math.min(Math.max(0, Math.floor(budgetMs)), TIMER_MAX_MS))
   }
@@ -85,13 +93,15 @@ export class ShrinkTries {
     const beganMs = performance.now()
     const { signal } = this.#observer
     const left = () => `${Math.max(0, Math.round((this.#endMs - performance.now()) / 1000))} s to go`
-    const { record, directory } = await executeRun(this.#failed.runOf(timeline), this.#folder, {
+    const run = await executeRun(this.#failed.runOf(timeline), this.#folder, {
       ...prefixed(
         this.#observer,
         () => `try ${this.count + 1}, ${planSizeText(sizeOf(timeline), timeline.settings)}, ${left()}: `,
       ),
       signal: signal === undefined ? this.#timeUp : AbortSignal.any([signal, this.#timeUp]),
     })
+    const { record, directory } = run
+    this.#onTried?.(run)
     this.count += 1
     this.#started.add(timeline.settings.join())
     this.#overheadsMs.push(performance.now() - beganMs - (record.stopped?.timeNs ?? timeline.timeNs) / 1e6)

@@ -9,6 +9,7 @@ import {
   type Occurrence,
   type OpenDraws,
   type RunCounts,
+  shownIn,
 } from '../../core/results/exploration.ts'
 import type { KnownAnomalies, TimedRun } from '../../core/results/suite-result.ts'
 import { UNDRAWN } from '../../scenario/aimed-nemesis.ts'
@@ -114,7 +115,7 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
     firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds)),
     isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
     ...(reason !== undefined && { known: reason }),
-    example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: run.folder }) },
+    example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: shownIn(run.folder, finding) }) },
   }
 }
 
@@ -125,6 +126,7 @@ function compareExamples(a: Seen, b: Seen): number {
     finding.followUp?.smallest?.faults ?? Number.MAX_SAFE_INTEGER,
     Number(finding.followUp === undefined),
     Number(run.folder === undefined),
+    Number(finding.ofTry !== undefined),
     finding.rank,
     finding.faultsBefore,
   ]

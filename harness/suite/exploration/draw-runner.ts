@@ -5,12 +5,13 @@ import { listed } from '../../../reports/format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
-import type { DrawnTest, DrawRecord } from '../../core/results/exploration.ts'
+import type { DrawnTest, DrawRecord, ExplorationScope } from '../../core/results/exploration.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
 import { executeKeepingViolation } from '../../execute/recorded-before-error.ts'
 import { withReports } from '../../execute/write-reports.ts'
+import { demandsOf } from '../../plugins/demands.ts'
 import { drawTest, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
 import { refusedFaults } from '../../scenario/exploration/refused-faults.ts'
 import { scopeOf, subjectOf } from '../../scenario/exploration/scope.ts'
@@ -24,7 +25,7 @@ import { assertionsOf, type CellRun } from '../judged-run.ts'
 import { warnOfUnknownNames } from '../known-names.ts'
 import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
-import { followedUp } from './follow-up.ts'
+import { type Followed, FollowUpOfFinding } from './follow-up.ts'
 import { ExplorationGuide } from './guide.ts'
 import { type Judging, judgedDraw } from './judged-draw.ts'
 import { occurrencesIn } from './occurrences.ts'
@@ -38,7 +39,11 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
   const space = await loadSearchSpace(asTyped(options))
   const { system, code } = space.preparer
   const { scenario } = space.starts[0].run
-  const scope = { ...scopeOf(space), ...(failOnUnspecified && { failsOnUnspecified: true as const }) }
+  const scope: ExplorationScope = {
+    ...scopeOf(space),
+    ...(failOnUnspecified && { failsOnUnspecified: true }),
+    ...(demandsOf(scenario).length > 0 && { needsTrust: true }),
+  }
   const judging = { scope, known: options.known }
   const impossible = new Set<string>()
   const guide = new ExplorationGuide({
@@ -124,7 +129,7 @@ function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }
 
 async function runFollowUp(
   { preparer: { system } }: SearchSpace,
-  { run, finding: name, budgetMs }: FollowUpOrder,
+  { run, finding: name, budgetMs, found }: FollowUpOrder,
   judging: Judging,
   { out, root: _, keeps: __, ...observer }: CellContext,
 ): Promise<CellRun> {
@@ -132,8 +137,12 @@ async function runFollowUp(
   const finding = draw?.findings.find((each) => each.name === name)
   invariant(draw !== undefined && finding !== undefined && run.folder !== undefined, 'a follow-up has a kept run')
   const folder = join(out, run.folder)
+  const runWith = ({ followed, others }: Followed): CellRun => {
+    const findings = [...draw.findings.map((each) => (each === finding ? followed : each)), ...others]
+    return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, judging), folder }
+  }
+  const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
+  const followUp = new FollowUpOfFinding(finding, { folder, system, found, onProgress })
   // The tries are no runs of the suite, so nobody needs to hear of their folders.
-  const followed = await followedUp(finding, { folder, budgetMs, system }, { ...observer, onBegun() {} })
-  const findings = draw.findings.map((each) => (each === finding ? followed : each))
-  return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, judging), folder }
+  return runWith(await followUp.run(budgetMs, { ...observer, onBegun() {} }))
 }

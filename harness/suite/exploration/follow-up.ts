@@ -1,62 +1,122 @@
-/** Repeats a finding of an exploration from its stored run, and shrinks it. */
-import { globSync, rmSync } from 'node:fs'
-import { join, relative, resolve } from 'node:path'
+/** Repeats a finding of an exploration from its stored run, and shrinks it. Its tries may show other findings, which it keeps. */
+import { cpSync, globSync, rmSync } from 'node:fs'
+import { join, posix, relative, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { neededSentences } from '../../../reports/needed-parts.ts'
 import type { System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
-import type { FollowUp, Occurrence } from '../../core/results/exploration.ts'
-import type { ShrinkResult } from '../../core/results/shrunk-plan.ts'
+import { type FollowUp, type Occurrence, shownIn } from '../../core/results/exploration.ts'
+import type { ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
+import type { Scenario } from '../../core/scenario.ts'
 import { errorForReport } from '../../execute/error-text.ts'
+import type { FinishedRun } from '../../execute/finished-run.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { readFailedRun } from '../../execute/shrink/failed-run.ts'
 import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
 import { type OpenedRun, openStored, recorded } from '../../execute/stored-folder.ts'
+import { withReports } from '../../execute/write-reports.ts'
 import { pathFromHere } from '../../scenario/load-faults.ts'
 import { occurrencesIn } from './occurrences.ts'
 
 /** An exploration has minutes for a finding, which are better spent on removing faults than on an exact rate. */
 const FRESH_TRIES = 2
 const SHRUNK_FOLDER = 'shrunk'
+const TRIES_FOLDER = 'tries'
 
-type FollowedRun = { readonly folder: string; readonly budgetMs: number; readonly system: System }
+/** `others` are the findings that the tries showed, and that the exploration did not have. */
+export type Followed = { readonly followed: Occurrence; readonly others: readonly Occurrence[] }
 
-/** Returns the finding with its follow-up. If a small run shows it, that run describes it from now on. It rejects only if it is aborted. */
-export async function followedUp(
-  finding: Occurrence,
-  { folder, budgetMs, system }: FollowedRun,
-  observer: Observer,
-): Promise<Occurrence> {
-  const out = join(folder, SHRUNK_FOLDER)
-  try {
-    // This process has just made the run from the user's own options.
-    const failed = await readFailedRun(openStored(folder) as OpenedRun, { anomaly: finding.name, trustPlugins: true })
-    const shrunk = await shrinkRun(failed, { out, budgetMs, freshTries: FRESH_TRIES }, observer)
-    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), system)
-    const shown = small.find(({ name }) => name === finding.name) ?? finding
-    const smallest = smallestOf(shrunk, folder)
+type FollowedDraw = {
+  readonly folder: string
+  readonly system: System
+  /** The names of the findings that the exploration has already. */
+  readonly found: readonly string[]
+  readonly onProgress: (soFar: Followed) => void
+}
+
+export class FollowUpOfFinding {
+  readonly #finding: Occurrence
+  readonly #draw: FollowedDraw
+  /** The folder of the run that showed the finding. */
+  readonly #folder: string
+  readonly #others: Occurrence[] = []
+  #tries = 0
+  #best: ShrunkPlan | undefined
+
+  constructor(finding: Occurrence, draw: FollowedDraw) {
+    this.#finding = finding
+    this.#draw = draw
+    this.#folder = shownIn(draw.folder, finding)
+  }
+
+  /** It rejects only if it is aborted. */
+  async run(budgetMs: number, observer: Observer): Promise<Followed> {
+    const out = join(this.#folder, SHRUNK_FOLDER)
+    try {
+      const stored = openStored(this.#folder) as OpenedRun
+      // This process has just made the run from the user's own options.
+      const failed = await readFailedRun(stored, { anomaly: this.#finding.name, trustPlugins: true })
+      const onTried = (tried: FinishedRun): void => this.#noteTry(tried, stored.scenario, observer)
+      const onKept = (best: ShrunkPlan): void => this.#notePlan(best)
+      const shrunk = await shrinkRun(failed, { out, budgetMs, freshTries: FRESH_TRIES, onTried, onKept }, observer)
+      return { followed: this.#describedBy(shrunk), others: this.#others }
+    } catch (error) {
+      observer.signal?.throwIfAborted()
+      const isMiss = error instanceof UsageError && error.code === 'NOT_REPRODUCED'
+      return this.#soFar(isMiss || this.#best !== undefined ? undefined : errorForReport(error))
+    } finally {
+      // Tools that upload a folder follow its links.
+      for (const link of globSync(['latest', '*/latest'], { cwd: out })) rmSync(join(out, link), { force: true })
+    }
+  }
+
+  #soFar(error?: string): Followed {
+    const smallest = this.#best && smallestOf(this.#best, this.#folder)
+    const followUp = { tries: this.#tries, ...(smallest && { smallest }), ...(error !== undefined && { error }) }
+    return { followed: { ...this.#finding, followUp }, others: this.#others }
+  }
+
+  #notePlan(best: ShrunkPlan): void {
+    this.#best = best
+    this.#draw.onProgress(this.#soFar())
+  }
+
+  #noteTry(tried: FinishedRun, { settings }: Scenario, observer: Observer): void {
+    this.#tries += 1
+    // Shrinking may have removed a setting on which a promise depends.
+    if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
+    const { folder, system, found } = this.#draw
+    const names = new Set([...found, ...this.#others.map(({ name }) => name)])
+    const fresh = occurrencesIn(tried, system).filter(({ name }) => !names.has(name))
+    if (fresh[0] === undefined) return
+    const ofTry = posix.join(TRIES_FOLDER, encodeURIComponent(fresh[0].name))
+    const directory = join(folder, ofTry)
+    cpSync(tried.directory, directory, { recursive: true })
+    withReports({ ...tried, directory }, undefined, observer)
+    this.#others.push(...fresh.map((each) => ({ ...each, ofTry })))
+    this.#draw.onProgress(this.#soFar())
+  }
+
+  /** The small run describes the finding from now on. */
+  #describedBy(shrunk: ShrinkResult): Occurrence {
+    const finding = this.#finding
+    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system)
+    const { unspecified, ...shown } = small.find(({ name }) => name === finding.name) ?? finding
+    const smallest = smallestOf(shrunk, this.#folder)
     // The original run has already shown whether the finding comes under promised conditions.
-    const { unspecified, ...rest } = shown
-    const rows = shown.rows.filter(({ text }) => text !== smallest.needed)
     const isOpen = unspecified !== undefined && finding.unspecified !== undefined
     return {
-      ...rest,
-      rows,
+      ...shown,
+      rows: shown.rows.filter(({ text }) => text !== smallest.needed),
       ...(isOpen && { unspecified }),
+      ...(finding.ofTry !== undefined && { ofTry: finding.ofTry }),
       followUp: { tries: shrunk.tries, smallest },
     }
-  } catch (error) {
-    observer.signal?.throwIfAborted()
-    const isMiss = error instanceof UsageError && error.code === 'NOT_REPRODUCED'
-    const outcome = isMiss ? { tries: Number(error.facts['tries']) } : { tries: 0, error: errorForReport(error) }
-    return { ...finding, followUp: outcome }
-  } finally {
-    // Tools that upload a folder follow its links.
-    for (const link of globSync(['latest', '*/latest'], { cwd: out })) rmSync(join(out, link), { force: true })
   }
 }
 
-function smallestOf(shrunk: ShrinkResult, original: string): NonNullable<FollowUp['smallest']> {
+function smallestOf(shrunk: ShrunkPlan, original: string): NonNullable<FollowUp['smallest']> {
   const { plan, after, settings, counts, runs, file } = shrunk
   return {
     plan,

@@ -65,7 +65,8 @@ export class ExplorationGuide implements Guide {
     if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
     this.#followed.add(next.finding.name)
     this.#following = next.run.seed
-    return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs) }
+    const found = [...this.#runs.values()].flatMap(({ draw }) => draw.findings.map(({ name }) => name))
+    return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs), found }
   }
 
   /** Returns the findings that await their follow-up, the worst first, each with the kept run that had the fewest faults before it. */

@@ -1,7 +1,15 @@
 /** Drafts a bug report in Markdown from one finding. It says what was seen and how to see it again, and names no cause. */
 import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
 import { plain, verbatim } from '../markdown.ts'
-import { bugsText, companionsText, followUpSentences, frequencyText, type ShownFinding, testText } from './sentences.ts'
+import {
+  bugsText,
+  companionsText,
+  followUpSentences,
+  frequencyText,
+  type ShownFinding,
+  testText,
+  tryText,
+} from './sentences.ts'
 
 export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
   const { headline, rows, evidence, example, followUp, unspecified } = finding
@@ -13,7 +21,7 @@ export function bugReport(finding: ShownFinding, exploration: ExplorationResult)
     ...sentences.flatMap((text) => (text ? plain(text) : [])),
     ...(evidence === '' ? [] : [verbatim(evidence)]),
     '## How to reproduce it',
-    plain(`${frequency} ${followUpSentences(followUp)}`),
+    plain([frequency, tryText(finding), followUpSentences(followUp)].filter(Boolean).join(' ')),
     ...stepsOf(finding),
   ].join('\n\n')}\n`
 }

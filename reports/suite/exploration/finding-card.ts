@@ -4,6 +4,7 @@ import { type ExplorationResult, folderOf } from '../../../harness/core/results/
 import { capitalized } from '../../format.ts'
 import { definition, details, tag } from '../../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../../html/markup.ts'
+import { typedCommand } from '../../trusting-command.ts'
 import { commandBox } from '../failure-card.ts'
 import { seedLabel } from '../rows.ts'
 import { linked } from '../run-table.ts'
@@ -16,6 +17,7 @@ import {
   minutesText,
   type ShownFinding,
   testText,
+  tryText,
 } from './sentences.ts'
 
 /** `command` has the words that start ordeal in the user's shell. */
@@ -29,7 +31,7 @@ export function findingCard(
   const { name, headline, evidence, example, followUp, known } = finding
   const { smallest } = followUp ?? {}
   const folder = folderOf(finding)
-  const inShell = (text: string): string => text.replace(/^ordeal(?= )/, () => command)
+  const typed = (line: string): string => typedCommand(line, command, exploration.needsTrust)
   const body = ownLines(
     html`<div class="finding-head"><h3>${number}. ${linked(headline, folder)}</h3><code>${name}</code>${known !== undefined && tag('setting', 'known')}</div>`,
     html`<dl class="cause">${rowsOf(finding, exploration)}</dl>`,
@@ -38,8 +40,8 @@ export function findingCard(
     evidence !== '' &&
       details('Operations and log lines', html`<pre>${evidence}</pre>`, undefined, picture === undefined),
     folder === undefined
-      ? commandBox(`again-${number}`, 'Make the same test again', inShell(example.command))
-      : commandBox(`again-${number}`, 'Run it again from its files', `${command} run ${quoted(folder)}`, folder),
+      ? commandBox(`again-${number}`, 'Make the same test again', typed(example.command))
+      : commandBox(`again-${number}`, 'Run it again from its files', typed(`ordeal run ${quoted(folder)}`), folder),
     details(
       'Draft of a bug report',
       commandBox(`draft-${number}`, 'Markdown', bugReport(finding, exploration)),
@@ -62,7 +64,10 @@ function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content 
     ['Known bug', bugsText(finding)],
     ['Listed as known', known],
     ['How often', often],
-    ['Found by', html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion}`],
+    [
+      'Found by',
+      html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion} ${tryText(finding)}`,
+    ],
     ['Repeated', followUpSentences(followUp)],
     ['Settings', settings.length > 0 && settings.map((each) => html`${tag('setting', each)} `)],
   ]

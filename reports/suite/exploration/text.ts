@@ -15,6 +15,7 @@ import {
   inconclusiveText,
   neverReachedSentences,
   type ShownFinding,
+  tryText,
   untestedSentences,
 } from './sentences.ts'
 
@@ -54,9 +55,13 @@ function findingLines(
   const sentences = [
     headline,
     `${name}: ${frequencyText(finding, exploration)}; ${followUpText(followUp)}`,
-    ...[companionsText(finding), unspecified, bugsText(finding), known && `It is listed as known: ${known}`].flatMap(
-      (text) => text ?? [],
-    ),
+    ...[
+      tryText(finding),
+      companionsText(finding),
+      unspecified,
+      bugsText(finding),
+      known && `It is listed as known: ${known}`,
+    ].flatMap((text) => text ?? []),
   ]
   const command = folder === undefined ? finding.example.command : `ordeal run ${quoted(out + folder)}`
   const lines = [...sentences.flatMap((text) => wrapped(text, WIDTH - NUMBER_WIDTH)), command]

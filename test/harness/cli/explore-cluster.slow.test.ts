@@ -1,7 +1,7 @@
 /** Explores a local server that logs a real stack trace, through the command line and through a suite. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { LINUX, needs } from '../../support/prerequisites.ts'
 import { fakeCluster } from './kubernetes/fake-cluster.ts'
@@ -11,6 +11,16 @@ const SERVER = `function apply(entry) { return entry.key }
 try { apply() } catch (error) { console.error(error) }
 console.log('batch of ' + process.env.BATCH)
 await import('${HERE}/store.mjs')`
+/** The server crashes in a further way in the tries of a follow-up, which its job stores in a hidden folder. */
+const LATER_CRASH = `import { globSync } from 'node:fs'
+function replay(entry) { return entry.index }
+if (globSync('runs/*/*/*/*/shrunk/.shrinking-*-' + process.env.JOB).length > 0) try { replay() } catch (error) { console.error(error) }
+`
+/** A real follow-up waits until the search has had minutes. */
+const EAGER_GUIDE = `import { ExplorationGuide } from '${join(import.meta.dirname, '../../../harness/suite/exploration/guide.ts')}'
+const { note } = ExplorationGuide.prototype
+ExplorationGuide.prototype.note = function (entry) { note.call(this, entry.draw?.followedUp ? entry : { ...entry, seconds: 2400 }) }
+ExplorationGuide.prototype.avoids = () => false`
 const DEFINITION = `import { commandClient, defineSystem } from 'ordeal'
 export default defineSystem({
   name: 'store', local: true, nodes: { min: 1, max: 1 }, functions: ['read', 'write'],
@@ -18,7 +28,7 @@ export default defineSystem({
   explore: { thresholds: { batch: [1] }, events: { 'batches were small': /batch of 1$/, 'a snapshot was taken': 'snapshot' } },
   start: ({ settings }, { port, folder }) => ({
     command: [process.execPath, 'server.mjs'],
-    environment: { PORT: String(port), FILE: folder + '/data', BATCH: settings.batch },
+    environment: { PORT: String(port), FILE: folder + '/data', BATCH: settings.batch, JOB: String(process.pid) },
   }),
   client: commandClient([process.execPath, '${HERE}/client.mjs']),
 })`
@@ -57,6 +67,24 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     const [{ runs, exploration }] = JSON.parse(read('runs/explore-store/result.json')).cells
     expect(runs.map(({ folder }) => folder.slice(0, 12))).toEqual(['shard-1-of-2', 'shard-2-of-2'])
     expect(read(`runs/explore-store/${exploration.findings[0].example.folder}/report.html`)).toMatch(NAME)
+  })
+
+  it('keeps a new crash from the tries of a follow-up, and the best plan so far, when Ctrl-C comes', async () => {
+    const { cwd, read } = project()
+    writeFileSync(join(cwd, 'server.mjs'), LATER_CRASH + SERVER)
+    writeFileSync(join(cwd, 'eager.mjs'), EAGER_GUIDE)
+    const env = { ...process.env, NODE_OPTIONS: `--conditions=ordeal-source --import=${join(cwd, 'eager.mjs')}` }
+    const ctrlC = new AbortController()
+    const exploring = ordeal([...EXPLORE, '--budget=1h', '--jobs=2'], { cwd, env, interrupt: ctrlC.signal })
+    const journal = () => globSync('runs/explore-store/*/*.jsonl', { cwd }).map(read).join()
+    await vi.waitUntil(() => journal().includes('"smallest"'), { timeout: 60_000 }).finally(() => ctrlC.abort())
+    const { stdout } = await exploring
+    const { findings } = JSON.parse(read('runs/explore-store/result.json')).cells[0].exploration
+    const [ofDraw, ofTry] = [NAME, /in-replay/].map((pattern) => findings.find(({ name }) => pattern.test(name)))
+    expect(ofDraw.followUp.smallest.faults).toBe(0)
+    expect(read(`runs/explore-store/${ofTry.example.folder}/report.html`)).toContain(ofTry.name)
+    expect(stdout).toContain('It came in a try')
+    expect(read('runs/explore-store/index.html')).toMatch(/ordeal run \S+ --trust-plugins/)
   })
 
   it('is one cell of a suite, and passes with a known finding', async () => {

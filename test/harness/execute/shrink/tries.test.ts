@@ -30,14 +30,14 @@ function nextRunShows(name) {
 
 describe('the tries of a search', () => {
   it('count only the same anomaly as a hit, and keep only the folder of the first hit', async () => {
-    const tries = new ShrinkTries(FAILED, '', HOUR_MS, {})
+    const tries = new ShrinkTries(FAILED, '', { budgetMs: HOUR_MS }, {})
     const folders = ['duplicate', 'lost-write', 'lost-write'].map(nextRunShows)
     expect([await tries.shows(CALM), await tries.shows(CALM), await tries.shows(CALM)]).toEqual([false, true, true])
     expect(folders.map(existsSync)).toEqual([false, true, false])
   })
 
   it('repeat a try whose cluster failed without counting it, and give up after three failures in a row', async () => {
-    const tries = new ShrinkTries(FAILED, '', HOUR_MS, {})
+    const tries = new ShrinkTries(FAILED, '', { budgetMs: HOUR_MS }, {})
     vi.mocked(executeRun).mockRejectedValueOnce(NO_START).mockRejectedValueOnce(NO_START)
     nextRunShows('lost-write')
     expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([true, 1, undefined])
@@ -46,13 +46,13 @@ describe('the tries of a search', () => {
   })
 
   it('call a plan impossible if no cluster starts without one of the settings, and go on', async () => {
-    const tries = new ShrinkTries(FAILED, '', HOUR_MS, {})
+    const tries = new ShrinkTries(FAILED, '', { budgetMs: HOUR_MS }, {})
     vi.mocked(executeRun).mockRejectedValue(NO_START)
     expect([await tries.shows({ ...CALM, settings: [] }), tries.failure]).toEqual(['impossible', undefined])
   })
 
   it('begin only if they fit into the budget', () => {
-    const tries = new ShrinkTries(FAILED, '', HOUR_MS, {})
+    const tries = new ShrinkTries(FAILED, '', { budgetMs: HOUR_MS }, {})
     const long = { ...CALM, timeNs: 0.6 * HOUR_MS * 1e6 }
     expect([tries.hasTimeFor([long]), tries.hasTimeFor([long, long])]).toEqual([true, false])
   })
@@ -62,7 +62,7 @@ describe('the tries of a search', () => {
       (_plan, _out, { signal }) =>
         new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason))),
     )
-    const tries = new ShrinkTries(FAILED, '', 5, {})
+    const tries = new ShrinkTries(FAILED, '', { budgetMs: 5 }, {})
     expect([await tries.shows(CALM), tries.count, tries.failure]).toEqual([undefined, 0, undefined])
   })
 })
