@@ -165,3 +165,8 @@ function median(values: readonly number[]): number {
   const upper = sorted[middle] ?? 0
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? 0) + upper) / 2
 }
+
+/** Returns the commit that CI gave to these attempts, if any. */
+export function commitOf(forms: readonly Pick<FormAttempts, 'shown'>[]): string | undefined {
+  return forms.map(({ shown }) => shown?.record.test?.commit).find(Boolean)
+}

@@ -70,7 +70,7 @@ export function worthOfHeld(): string {
   )
   const none = topics.flatMap(([topic, rows]) => (caught(rows) === 0 ? topic : []))
   return (
-    `Together, the forms from outside catch ${caught(CAUGHT_FROM_OUTSIDE)} of the ${CAUGHT_FROM_OUTSIDE.length} defects planted in ordeal's own Raft. ` +
+    `Together, the forms from outside catch ${caught(CAUGHT_FROM_OUTSIDE)} of the ${CAUGHT_FROM_OUTSIDE.length} deliberate bugs in ordeal's own Raft. ` +
     `They catch ${listed(some)}. They catch none of those in ${listed(none, 'or')}.`
   )
 }

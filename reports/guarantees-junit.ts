@@ -3,10 +3,18 @@ import { hasServerFinding, isMissExcused, isRetried, type ScriptRecord } from '.
 import { diagnosisOfForms } from './diagnosis/raft-diagnosis.ts'
 import { leadFinding } from './doubt-sentences.ts'
 import { findingLines } from './finding-rows.ts'
-import { type Compared, type FormAttempts, formCrashLines, formOf, foundIn, totalsLines } from './form-attempts.ts'
+import {
+  type Compared,
+  commitOf,
+  type FormAttempts,
+  formCrashLines,
+  formOf,
+  foundIn,
+  totalsLines,
+} from './form-attempts.ts'
 import { findingOf, firstGuess, formName, type LeftOutForm, resultOf } from './guarantee-cases.ts'
 import { evidenceLine } from './guarantee-limits.ts'
-import { caseLines, countAttributes, type JunitCase } from './junit.ts'
+import { attribute, caseLines, countAttributes, type JunitCase } from './junit.ts'
 import { LOG_LINES } from './server-log.ts'
 
 /** If the overall result matches `--expect`, every scenario that ran is reported as passed, whatever its own verdict. */
@@ -23,13 +31,16 @@ export function guaranteesJunit(
       message: `${name} ${reason}`,
     }),
   )
-  if (compared === undefined) return xmlOf([...cases, ...skipped])
+  if (compared === undefined) return xmlOf([...cases, ...skipped], commitOf(forms))
   const { isMet, sentence } = compared
   const all: readonly JunitCase[] = [
     ...cases,
     { name: 'expectation', result: 'failure', type: 'expectation', message: sentence, text: sentence },
   ]
-  return xmlOf([...(isMet ? all.map((each): JunitCase => ({ ...each, result: 'passed' })) : all), ...skipped])
+  return xmlOf(
+    [...(isMet ? all.map((each): JunitCase => ({ ...each, result: 'passed' })) : all), ...skipped],
+    commitOf(forms),
+  )
 }
 
 /** A miss that is retried or optional is reported as skipped, so that it does not fail a build that collects every junit.xml. */
@@ -38,7 +49,7 @@ export function tryJunit(record: ScriptRecord, hasLaterTry = isRetried(record, r
   const only = caseOf(formOf(plan, [[{ record, folder: '.' }]]))
   const isExcused = isMissExcused(record) && record.verdict === 'unknown' && !hasServerFinding(record)
   const result = isExcused || hasLaterTry ? 'skipped' : only.result
-  return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }])
+  return xmlOf([{ ...only, name: `${only.name}, try ${plan.attempt}`, result }], record.test?.commit)
 }
 
 function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): JunitCase {
@@ -69,11 +80,14 @@ function caseOf(form: FormAttempts, diagnosed: readonly FormAttempts[] = []): Ju
   return { name, attributes, result: verdict === 'invalid' ? 'failure' : 'error', type, message, text }
 }
 
-function xmlOf(cases: readonly JunitCase[]): string {
+function xmlOf(cases: readonly JunitCase[], commit: string | undefined): string {
   const counts = countAttributes(cases)
+  const properties = commit
+    ? `\n    <properties><property name="commit" value="${attribute(commit)}"/></properties>`
+    : ''
   return `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="ordeal" ${counts}>
-  <testsuite name="guarantees" ${counts}>
+  <testsuite name="guarantees" ${counts}>${properties}
 ${cases.map((each) => caseLines(each, 'ordeal.guarantees')).join('\n')}
   </testsuite>
 </testsuites>

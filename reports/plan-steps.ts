@@ -25,7 +25,7 @@ export function planNames({ scenario, steps = [] }: RunRecord): readonly string[
 export function plansText(record: RunRecord): string | undefined {
   const names = planNames(record)
   // A plan without a name of its own would read 'plan plan'.
-  if (names.join() === 'plan') return 'custom fault plan'
+  if (names.join() === 'plan') return 'custom plan'
   if (names.length > MOST_PLANS) return counted(names.length, 'plan')
   return names.length === 0 ? undefined : `${names.length === 1 ? 'plan' : 'plans'} ${listed(names)}`
 }

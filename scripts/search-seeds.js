@@ -1,5 +1,5 @@
 /**
- * `npm run seeds` searches for the first failing seeds of each deliberate defect, and rewrites
+ * `npm run seeds` searches for the first failing seeds of each deliberate bug, and rewrites
  * systems/raft-kv/bugs/first-failing-seeds.ts. Any change to the random draws or to the simulated world changes these
  * seeds, so run it when `ordeal bugs` fails with the stored ones. It takes some minutes on two cores.
  * Its arguments go to `ordeal bugs --search`. If they name defects, the seeds of the others stay.

@@ -59,7 +59,7 @@ export async function prepareRepetition(
 const UNCHANGEABLE = {
   file: ['a scenario file', 'Edit the file, or give the folder of its run, which takes options.'],
   attempt: [
-    'an attempt of a directed scenario',
+    'an attempt of a scenario',
     'To change a choice, copy the command `replay` from record.json and change it there.',
   ],
   case: ['a case of a campaign', 'To try other settings or seeds, give them to `ordeal explore`.'],

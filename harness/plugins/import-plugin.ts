@@ -130,7 +130,7 @@ export async function importPlugin(
 function refusePlan(module: Module, path: string): void {
   const parts = module['default'] === undefined ? Object.values(module) : [module['default']].flat()
   if (!parts.some(isPlan)) return
-  throw new UsageError('PLUGIN_NAMES', `${path} is a plan of faults, not a directed scenario or another plugin`, {
+  throw new UsageError('PLUGIN_NAMES', `${path} is a plan of faults, not a scenario or another plugin`, {
     hint: `Run it with: ordeal run --nemesis ${quoted(path)}`,
   })
 }

@@ -199,7 +199,7 @@ function familiesIn(path: string, exported: unknown): readonly FaultFamily[] {
   const isList = Array.isArray(exported)
   return (isList ? exported : [exported]).map((family: unknown, i) => {
     if (typeof family === 'object' && family !== null && 'script' in family && !isFamily(family))
-      throw new PluginError('NEMESIS_SHAPE', `${path} is a directed scenario, not a plan or a fault family`, {
+      throw new PluginError('NEMESIS_SHAPE', `${path} is a scenario, not a plan or a fault family`, {
         hint: `Run it with: ordeal guarantees ${quoted(path)}`,
       })
     check(familySchema, family, `${path}${isList ? `, family ${i + 1}` : ''}`)

@@ -90,7 +90,7 @@ export async function loadNamedScripts<Options extends PluginOptions>(
 ): Promise<{ readonly names: readonly string[]; readonly options: Options }> {
   const data = args.find(isPlanFile)
   if (data !== undefined)
-    throw new UsageError('PLUGIN_NAMES', `${data} is a YAML or JSON file, but a directed scenario is a script`, {
+    throw new UsageError('PLUGIN_NAMES', `${data} is a YAML or JSON file, but a scenario is a script`, {
       hint: `Run a plan of faults with \`ordeal run --nemesis ${quoted(data)}\`, and a suite with \`ordeal suite ${quoted(data)}\`.`,
     })
   const files = args.flatMap((word) => fileWithWord(word)?.from ?? [])
@@ -99,7 +99,7 @@ export async function loadNamedScripts<Options extends PluginOptions>(
     const file = fileWithWord(word)
     if (file === undefined) return [word]
     const { scenarios = [] } = plugins.find(({ from }) => from === file.from) ?? {}
-    if (scenarios.length === 0) throw new UsageError('PLUGIN_NAMES', `${file.from} holds no directed scenario`)
+    if (scenarios.length === 0) throw new UsageError('PLUGIN_NAMES', `${file.from} holds no scenario`)
     return scenarios.map((name) => (file.word === undefined ? name : `${name}:${file.word}`))
   })
   return { names, options }

@@ -9,7 +9,7 @@ import { CASE_FILE, SCENARIO_FILE, SCRIPT_FILE, storedKind } from '../run/store/
 
 export const KIND_NAMES = {
   run: 'an ordinary run',
-  attempt: 'an attempt of a directed scenario',
+  attempt: 'an attempt of a scenario',
   case: 'a case of a campaign',
 } as const
 

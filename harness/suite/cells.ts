@@ -219,7 +219,7 @@ const KIND_NAMES = {
   campaign: 'a campaign',
   exploration: 'an exploration',
   run: 'a run',
-  scenario: 'a directed scenario',
+  scenario: 'a scenario',
 }
 
 function kindOf({ campaign, explore, scenario }: CellOptions): keyof typeof KIND_NAMES {

@@ -136,7 +136,7 @@ type OfRun = {
 }
 
 type OfCell = {
-  /** directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
+  /** scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
   readonly scenario?: ScenarioName
   /** `--name`: name of the suite or cell in reports (default: made of the file name or the options) */
   readonly name?: string
@@ -172,7 +172,7 @@ type OfGuarantee = {
   readonly settings?: { readonly [name: string]: string }
   /** `--compose`: compose file, which each try starts anew */
   readonly compose?: string
-  /** directed scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
+  /** scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
   readonly scenario: ScenarioName
   /** `--repeat`: attempts of each form (default: 1) */
   readonly repeat?: number

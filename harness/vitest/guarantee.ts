@@ -44,7 +44,11 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
         const forms: FormAttempts[] = []
         const available = await allOnAvailableVersion(prepared, observer)
-        for await (const { attempts } of runForms(available, { repeat, out, stopOnViolation }, observer))
+        for await (const { attempts } of runForms(
+          available,
+          { repeat, out, stopOnViolation },
+          { ...observer, testName: name },
+        ))
           forms.push(attempts)
         return forms
       }

@@ -95,7 +95,7 @@ export class Triggers implements EventSource {
       if (isWatched !== true && key === HELD_LINES)
         throw new Mistake(
           'this cluster cannot stop a thread at a log line, because its servers were started without the launcher',
-          "A directed scenario, a test or a plan that computes its steps must name the fault beforehand: uses: ['hold']",
+          "A scenario, a test or a plan that computes its steps must name the fault beforehand: uses: ['hold']",
         )
       if (isWatched !== true) throw new Mistake(`this cluster cannot report ${triggerText(trigger)}`)
     }

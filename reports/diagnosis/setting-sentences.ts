@@ -100,5 +100,5 @@ export function defectSentences({ system, settings: { bug } }: TestedSetup): rea
   const known = shippedSystem(system)
   const description = known?.runtime === 'sim' ? known.describeBug?.(bug) : undefined
   const [mistake] = description?.split(/ \(|\.(?: |$)/) ?? []
-  return [`Deliberate defect: ${mistake?.replace(/^./, (letter) => letter.toLowerCase()) ?? bug}.`]
+  return [`Deliberate bug: ${mistake?.replace(/^./, (letter) => letter.toLowerCase()) ?? bug}.`]
 }

@@ -58,7 +58,7 @@ const PROMISE_COLUMNS: readonly Column<ElectionTable['promises'][number]>[] = [
 
 const DEFECT_COLUMNS: readonly Column<DefectRow>[] = [
   { head: 'System', isRowHeader: true, cell: ({ system }) => system },
-  { head: 'Defect', cell: ({ defect }) => defect },
+  { head: 'Bug', cell: ({ defect }) => defect },
   { head: 'Found as', cell: ({ found }) => found?.name ?? tag('unknown', 'not found') },
   { head: 'Seeds tried', cell: ({ seeds }) => seeds },
   {
@@ -102,9 +102,9 @@ function promisesCard({ promises }: ElectionTable): Markup {
 function defectsCard({ defects }: ElectionTable): Content {
   if (defects.length === 0) return undefined
   return cardFrame({}, [
-    html`<h2>Planted defects</h2>`,
+    html`<h2>Deliberate bugs</h2>`,
     html`<p class="soft">The same mixed faults and the same checker, on algorithms with one mistake each.</p>`,
-    scrollable('Planted defects', table(DEFECT_COLUMNS, defects, { class: 'elections' })),
+    scrollable('Deliberate bugs', table(DEFECT_COLUMNS, defects, { class: 'elections' })),
   ])
 }
 

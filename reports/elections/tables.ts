@@ -43,7 +43,7 @@ function notesOf({ rows, defects, leftOut }: ElectionTable): readonly string[] {
     ...rows.flatMap((row) =>
       problemsOf(row).map((text) => `${row.system} (${row.faults}) is ${verdictOfRow(row)}: ${text}`),
     ),
-    ...(defects.length === 0 ? [] : [`planted defects found: ${defects.length - missed.length} of ${defects.length}`]),
+    ...(defects.length === 0 ? [] : [`deliberate bugs found: ${defects.length - missed.length} of ${defects.length}`]),
     ...missed.map(({ system, defect, seeds }) => `not found in ${seeds} seeds: ${defect} of ${system}`),
     ...leftOut.map((text) => `left out: ${text}`),
   ]

@@ -11,7 +11,7 @@ import {
 import { count, counted } from '../format.ts'
 import { tableLines } from './table.ts'
 
-const HEAD = ['', 'defect', 'script', 'seed', 'found by', 'from the history alone']
+const HEAD = ['', 'bug', 'script', 'seed', 'found by', 'from the history alone']
 const STANDARD_NOTE = '* This seed gives a standard case, which `ordeal explore --standard --bug NAME` draws.'
 
 export function killTableText(rows: readonly KillRow[]): string {
@@ -21,7 +21,7 @@ export function killTableText(rows: readonly KillRow[]): string {
     '',
     ...(rows.some(({ standard, seed }) => standard && seed) ? [STANDARD_NOTE] : []),
     ...rows.flatMap((row) => problemsOf(row).map((problem) => `✗ ${row.bug}: ${problem}`)),
-    `${rows.filter(isKilled).length} of ${all} found, by cases that pass without the defect`,
+    `${rows.filter(isKilled).length} of ${all} found, by cases that pass without the bug`,
     `${rows.filter(isKilledByClients).length} of ${all} found from the clients' history alone, without monitors or logs`,
   ]
   return lines.map((line) => `${line}\n`).join('')
@@ -70,10 +70,10 @@ function scriptProblems({ fired, missed, wronglyFired, firedHealthy }: ScriptKil
   return [
     ...(fired.length === 0 ? ['no checker fired in its script'] : named('did not fire in its script', missed)),
     ...named('should have been silent in its script', wronglyFired),
-    ...named('fired in its script without the defect', firedHealthy),
+    ...named('fired in its script without the bug', firedHealthy),
   ]
 }
 
 function seedProblem({ seed, verdict, healthy }: SeedKill): string {
-  return `seed ${seed} is ${verdict} with the defect, and ${healthy} without it`
+  return `seed ${seed} is ${verdict} with the bug, and ${healthy} without it`
 }

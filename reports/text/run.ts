@@ -213,7 +213,7 @@ function planLines(record: RunRecord, height: number, paint: Paint, isShort = fa
   const moments = momentsText(record)
   const head = [
     ...(moments === undefined ? [] : rows('aimed at', moments, paint)),
-    ...rows('fault plan', summary, paint),
+    ...rows('plan', summary, paint),
     ...overdueWarnings(record.steps)
       .slice(0, 1)
       .flatMap((text) => rows('warning', text, paint)),

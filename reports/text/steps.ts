@@ -27,7 +27,7 @@ export function stepLines(steps: readonly StepRecord[], width: number, height: n
   for (let number = Math.min(wanted.length, height); number > 0; number--) {
     const shown = new Set(wanted.slice(0, number))
     const rest = steps.length - number
-    const more = rest === 0 ? [] : [`and ${counted(rest, 'more step')} of the fault plan, listed in report.html`]
+    const more = rest === 0 ? [] : [`and ${counted(rest, 'more step')} of the plan, listed in report.html`]
     const lines = [
       ...linesOf(
         steps.filter((step) => shown.has(step)),

@@ -24,8 +24,8 @@ ${worthOfHeld().replaceAll('. ', '.\n')}
 
     npx ordeal guarantees --by outside --nodes 3 --system raft-kv --set bug=log-check-by-length --seed 1
 
-\`npm run docs:caught\` does this for each [defect](bugs.md), and repeats the first form that catches it with more seeds. Only what clients
-saw counts, as on your own store. Another seed may catch a further defect. In containers, \`power-loss\` runs only with \`--power-loss\`.
+\`npm run docs:caught\` does this for each [bug](bugs.md), and repeats the first form that catches it with more seeds. Only what clients
+saw counts, as on your own store. Another seed may catch a further bug. In containers, \`power-loss\` runs only with \`--power-loss\`.
 
-${markdownTable(['topic', 'defect', 'settings', 'first form that catches it', 'seeds'], rows)}`
+${markdownTable(['topic', 'bug', 'settings', 'first form that catches it', 'seeds'], rows)}`
 }

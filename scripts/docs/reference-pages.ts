@@ -159,15 +159,15 @@ function modelsPage(): string {
 function bugsPage(): string {
   const rows = BUGS.map(({ name, story, breaks }) => [code(name), plain(story), plain(breaks)])
   return [
-    '# Deliberate defects of raft-kv\n\nSwitched on by `--set bug=NAME`; see [adding a bug](../extend/adding-a-bug.md).\n\n',
+    '# Deliberate bugs of raft-kv\n\nSwitched on by `--set bug=NAME`; see [adding a bug](../extend/adding-a-bug.md).\n\n',
     markdownTable(['bug', 'story', 'what it breaks'], rows),
-    '\n## Which form catches which defect\n\n',
-    'Each form of a [directed scenario](../guide/directed-scenarios.md) holds on the correct store. With one of the defects beside it, the\n',
+    '\n## Which form catches which bug\n\n',
+    'Each form of a [scenario](../guide/directed-scenarios.md) holds on the correct store. With one of the bugs beside it, the\n',
     'form reaches its situation and is violated. `npm run acceptance raft-kv-catches` checks both for the seeds 1 to 100.\n',
-    'Other defects may violate a form too.\n\n',
+    'Other bugs may violate a form too.\n\n',
     '    npx ordeal guarantees power-loss-after-commit:bare-majority --system raft-kv --set bug=log-before-fsync\n\n',
     markdownTable(
-      ['form', 'defects'],
+      ['form', 'bugs'],
       Object.entries(CAUGHT_BY_FORM).map(([form, bugs]) => [code(form), codes(bugs)]),
     ),
   ].join('')

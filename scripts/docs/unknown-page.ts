@@ -11,7 +11,7 @@ An unknown result shows no violation, but it is no pass either. Each of its reas
 
     "doubts": [{ "code": "not-recovered", "sentence": "n1, n2 and n3 took no write in the 60 s after the last fault" }]
 
-A doubt may also have \`advice\` for this run, a client's \`lastError\`, and the end of a server's \`log\`. For a history file, the list is in
+A reason may also have \`advice\` for this run, a client's \`lastError\`, and the end of a server's \`log\`. For a history file, the list is in
 \`summary\`. Programs should read the code, and accept codes that they do not know.
 `
 

@@ -26,7 +26,7 @@ type Step = { readonly cell: CellDefinition; readonly passed: string }
 
 const PLANTED_DEFECT: Step = {
   cell: {
-    name: 'simulator: a planted defect (a reply before fsync) is found',
+    name: 'simulator: a deliberate bug (a reply before fsync) is found',
     system: 'raft-kv',
     settings: { bug: 'log-before-fsync' },
     nemesis: 'power:all',

@@ -27,7 +27,7 @@ const PROGRESS = /^\d+ runs? done\b/
 
 /** Prints the headline of the result, and the rows that explain it. The suite repeats this run, and fails if it finds nothing. */
 async function showFirstFinding(): Promise<void> {
-  console.error('testing a simulated store with a planted defect')
+  console.error('testing a simulated store with a deliberate bug')
   const { stdout, stderr, shortMessage } = await execa(process.execPath, [ORDEAL, 'run', ...PLANTED_DEFECT_RUN], {
     reject: false,
   })

@@ -32,7 +32,7 @@ export function electionSystem(algorithm: Algorithm): SimSystem {
     options: {
       bug: {
         ...explained(
-          'a deliberate defect',
+          'a deliberate bug',
           ...Object.entries(defects).map(([bug, { mistake }]) => [bug, mistake] as const),
         ),
         values: ['none', ...bugs],

@@ -27,7 +27,7 @@ export const options = {
     ...explained(
       'how long a transaction that begins with a read waits before its first write',
       ['pg-locks', 'while it queries pg_locks five times'],
-      ['until-released', 'for directed scenarios'],
+      ['until-released', 'for scenarios'],
     ),
     values: ['none', '100ms', '1s', '5s', 'pg-locks', 'until-released'],
     default: 'none',

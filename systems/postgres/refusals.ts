@@ -8,7 +8,7 @@ export function refuses({ settings, nodes, version, functions }: Combination): R
   const { access, hold, 'replica-reads': reads } = settings
   const hasReplicas = reads !== 'none'
   if (hold === 'until-released' && !functions.includes('release-after'))
-    return { message: 'only a directed scenario ends hold=until-released', hint: 'Give a time, such as --set hold=1s.' }
+    return { message: 'only a scenario ends hold=until-released', hint: 'Give a time, such as --set hold=1s.' }
   if (nodes !== undefined && hasReplicas !== nodes > 1)
     return {
       message: `replica-reads=${reads} does not fit --nodes ${nodes}`,

@@ -79,7 +79,7 @@ export function raftKvOptions(bugs: readonly string[]): OptionTable {
       omitsDefault: true,
     },
     bug: {
-      summary: 'a deliberate defect to be found; those named watch-* need the workload watch',
+      summary: 'a deliberate bug to be found; those named watch-* need the workload watch',
       values: [NO_BUG, ...bugs],
       default: NO_BUG,
     },

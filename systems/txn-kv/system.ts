@@ -22,7 +22,7 @@ export const txnKv: SimSystem = {
       values: Object.keys(LEVELS),
       default: 'serializable',
     },
-    bug: { summary: 'a deliberate defect to be found', values: ['none', ...Object.keys(BUGS)], default: 'none' },
+    bug: { summary: 'a deliberate bug to be found', values: ['none', ...Object.keys(BUGS)], default: 'none' },
   },
   isolation: (settings) => levelOf(settings).promised,
   promises,

@@ -61,7 +61,7 @@ describe('what was not tested', () => {
     const [outside, inside] = [VIOLATED, heldScript().record].map(reported)
     const text = render([outside, inside], [POWER])
     expect(text).toMatch(
-      /held on mine is no proof.* catch \d+ of the \d+ defects.* none of those in .*changes of membership/,
+      /held on mine is no proof.* catch \d+ of the \d+ deliberate bugs.* none of those in .*changes of membership/,
     )
     expect(text).toContain('survives:power-loss runs only with --power-loss (mine).')
     expect(text).toContain('files, in 1 form on mine.')

@@ -16,12 +16,12 @@ describe('the table of `ordeal bugs`', () => {
       { bug: 'hidden', seed: kill(707, 'log-matching'), searched: 708, searchedForClients: 708 },
     ])
     expect(text.split('\n')).toEqual([
-      '   defect  script  seed  found by      from the history alone',
+      '   bug     script  seed  found by      from the history alone',
       '✓  seen    ✓          3  durability    seed 41, linearizability',
       '✓  hidden  -        707  log-matching  not in 708 seeds',
       '',
-      '2 of 2 defects found, by cases that pass without the defect',
-      "1 of 2 defects found from the clients' history alone, without monitors or logs",
+      '2 of 2 bugs found, by cases that pass without the bug',
+      "1 of 2 bugs found from the clients' history alone, without monitors or logs",
       '',
     ])
   })
@@ -36,7 +36,7 @@ describe('the table of `ordeal bugs`', () => {
     [{}, 'no seed is known'],
     [
       { seed: kill(3, 'durability', 'invalid'), clients: kill(3, 'linearizability', 'invalid') },
-      'seed 3 is invalid with the defect, and invalid without it',
+      'seed 3 is invalid with the bug, and invalid without it',
     ],
     [
       { seed: kill(3, 'durability'), script: { ...SCRIPT, missed: ['raft-log'] } },
@@ -44,7 +44,7 @@ describe('the table of `ordeal bugs`', () => {
     ],
   ])('says why a defect does not count as found: %#', (row, problem) => {
     const text = killTableText([{ bug: 'some', ...row }])
-    expect(text).toContain(`\n✗ some: ${problem}\n0 of 1 defect found, by`)
-    expect(text).toContain('0 of 1 defect found from')
+    expect(text).toContain(`\n✗ some: ${problem}\n0 of 1 bug found, by`)
+    expect(text).toContain('0 of 1 bug found from')
   })
 })

@@ -129,8 +129,9 @@ export function readsSaw(
   if (names.length === 0) return unknown('no such read is recorded')
   const described = (each: unknown) =>
     each === writtenValue(notes, history) ? `the value ${JSON.stringify(each)}${ofEntry(notes)}` : JSON.stringify(each)
+  const nodes = new Set(names.flatMap((name) => operationOf(notes, history, name)?.invocation.node ?? []))
   return all(
-    `${what}: ${names.join(', ')}`,
+    `${what} (read at ${[...nodes].join(', ') || '?'})`,
     names.map((name) => {
       const operation = operationOf(notes, history, name)
       if (operation === undefined) return unknown(`the read '${name}' is not recorded`)
@@ -138,17 +139,14 @@ export function readsSaw(
       const proofs = [
         {
           op: completion?.index ?? invocation.index,
-          shows: `${name} at ${invocation.node ?? '?'}: ${JSON.stringify(completion?.value ?? null)}`,
+          shows: `${invocation.f} at ${invocation.node ?? '?'}: ${JSON.stringify(completion?.value ?? null)}`,
         },
       ]
-      if (completion?.type !== 'ok') return unknown(`the read '${name}' was not answered`, proofs)
+      if (completion?.type !== 'ok') return unknown(`a read at ${invocation.node ?? '?'} was not answered`, proofs)
       const seen = seenBy(completion)
       return seen === value
         ? proved('', proofs)
-        : witnessed(
-            `the read '${name}' at ${invocation.node ?? '?'} saw ${described(seen)} and not ${described(value)}`,
-            proofs,
-          )
+        : witnessed(`a read at ${invocation.node ?? '?'} saw ${described(seen)} and not ${described(value)}`, proofs)
     }),
   )
 }

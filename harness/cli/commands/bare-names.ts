@@ -37,7 +37,7 @@ async function remedyFor(arg: string): Promise<string | undefined> {
   if ([...FAULT_FAMILIES.map(({ type }) => type), ...shippedPlans().keys()].includes(name))
     return `To inject these faults, write --nemesis ${quoted(arg)}`
   if (namesOf(WORKLOADS).includes(arg)) return `To run this workload, write --workload ${arg}`
-  if (namesOf(SCENARIOS).includes(name)) return `To run this directed scenario: ordeal guarantees ${quoted(arg)}`
+  if (namesOf(SCENARIOS).includes(name)) return `To run this scenario: ordeal guarantees ${quoted(arg)}`
   const file = fileNamed(arg)
   if (file !== undefined) return `For a plan, write --nemesis ${quoted(file)}; for a system, --system ${quoted(file)}`
   const system = nearestName(arg, namesOf(SYSTEMS))

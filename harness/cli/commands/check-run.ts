@@ -135,7 +135,7 @@ async function loadKept(directory: string, plugins: readonly string[] = [], trus
 async function checkAttempt({ directory, spec }: OpenedAttempt, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))
-    throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a directed scenario is checked as a whole', {
+    throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a scenario is checked as a whole', {
       hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
     })
   if (lacksPlugins(spec)) await loadKept(directory, spec.plugins, options.trustPlugins)

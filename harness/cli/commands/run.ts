@@ -66,7 +66,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     tasks.push(await prepareRepetition(path, choices, { trustPlugins, onMessage: printMessage, prepare }))
   }
   if (reruns > 0 && tasks.some(({ kind }) => kind === 'attempt'))
-    throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a directed scenario', {
+    throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a scenario', {
       hint: `Use \`ordeal guarantees\` with --repeat ${reruns}. The command is under \`replay\` in record.json.`,
     })
   if (reruns > 0 && fromOptions.some(({ trials }) => trials))

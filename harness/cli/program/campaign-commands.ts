@@ -20,15 +20,15 @@ export function addReplay(program: Command, ended: Ended): void {
 export function addBugs(program: Command, ended: Ended): void {
   program
     .command('bugs')
-    .summary('show which test catches each deliberate defect of raft-kv')
+    .summary('show which test catches each deliberate bug of raft-kv')
     .description(
-      'Runs a random case for each deliberate defect of raft-kv, and its directed script if it has one. Prints which ' +
-        "checker catches it, and whether the clients' history alone shows it. Without the defect, the cases must pass.",
+      'Runs a random case for each deliberate bug of raft-kv, and its scenario if it has one. Prints which ' +
+        "checker catches it, and whether the clients' history alone shows it. Without the bug, the cases must pass.",
     )
-    .argument('[bugs...]', 'names of defects (default: all)')
+    .argument('[bugs...]', 'names of bugs (default: all)')
     .option('--search', 'search for the first failing seed instead of using the known one')
-    .option('--budget <seeds>', 'seeds to search for each defect (default: 20000)')
-    .option('--client-budget <seeds>', 'seeds to search for a history that shows a defect already found (default: 100)')
+    .option('--budget <seeds>', 'seeds to search for each bug (default: 20000)')
+    .option('--client-budget <seeds>', 'seeds to search for a history that shows a bug already found (default: 100)')
     .option('--jobs <count>', 'threads of the search (default: one per core)')
     .option('--json', 'print the table as JSON')
     .action(async (names, options) => ended(await (await import('../commands/bugs.ts')).bugs(names, options)))

@@ -22,7 +22,7 @@ export function addElections(program: Command, ended: Ended): void {
     .option('--seeds <count>', 'runs of each algorithm under mixed faults', '1000')
     .option('--seed <integer>', 'the first seed', '1')
     .option('--time <duration>', 'length of a run with faults at the leader', '60s')
-    .option('--no-defects', 'do not search for the planted defects under mixed faults')
+    .option('--no-defects', 'do not search for the deliberate bugs under mixed faults')
     .addOption(flag('out', 'where the table, the page and the runs are kept'))
     .option('--json', 'print the table as JSON')
     .action(async (systems, options) =>

@@ -45,7 +45,7 @@ export function addExplore(program: Command, ended: Ended): void {
     .addOption(flag('out'))
     .option('--json', 'print the result as JSON')
     .optionsGroup('Simulated systems:')
-    .option('--bug <name>', 'switch on a deliberate defect; see `ordeal bugs`')
+    .option('--bug <name>', 'switch on a deliberate bug; see `ordeal bugs`')
     .option('--standard', 'draw the standard case of each seed, the same in every version')
     .option('--until-failure', 'stop at the first seed that is not valid')
     .option('--keep', 'also keep the first ten valid runs')

@@ -29,7 +29,7 @@ const REMEDIES: readonly Remedy[] = [
     needs: '--set',
     text: (value = 'NAME') =>
       `For a simulated system, write --set ${quoted(`bug=${value}`)}\n` +
-      `Some defects show only with certain settings and faults. To search for those: ordeal explore --bug ${quoted(value)}`,
+      `Some bugs show only with certain settings and faults. To search for those: ordeal explore --bug ${quoted(value)}`,
   },
   {
     flags: '--faults --fault --nemeses --plan',

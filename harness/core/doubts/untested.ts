@@ -27,7 +27,7 @@ export const MISSED_FAULTS = {
     remedy: 'Compare the steps in the report with the plan, and correct the first one that went wrong.',
   },
   'not-reached': {
-    meaning: 'A directed scenario did not force its situation, or stopped before its end.',
+    meaning: 'A scenario did not force its situation, or stopped before its end.',
     remedy: 'Run the scenario again. If it always stops at the same step, look at that step in the report.',
   },
   'risk-untested': {

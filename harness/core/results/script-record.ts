@@ -156,6 +156,8 @@ export type ScriptRecord = Retrying & {
   /** The tested guarantee, in one sentence. */
   readonly summary: string
   readonly upstream?: string
+  /** The user's name for the test, and the commit that CI gave. */
+  readonly test?: { readonly name?: string; readonly commit?: string }
   /** The wall clock time at which the attempt began, in ISO 8601 and UTC. */
   readonly startedAt: string
   /** The wall clock time at the history's time 0. Simulated attempts and those of earlier releases lack it. */

@@ -88,7 +88,7 @@ export function requireBugCanShow({ settings, workload, standard }: DrawOptions)
   const bug = settings[BUG_SETTING]
   const needed = isOfWatches(bug) ? ['watch'] : BUGS.find(({ name }) => name === bug)?.workloads
   if (workload === undefined || needed === undefined || needed.includes(workload)) return
-  throw new UsageError('WORKLOAD_UNSUPPORTED', `the defect ${bug} cannot show in the workload ${workload}`, {
+  throw new UsageError('WORKLOAD_UNSUPPORTED', `the bug ${bug} cannot show in the workload ${workload}`, {
     hint: `It needs one of these: ${needed.join(', ')}.${standard ? ' Leave out --standard, whose cases have only registers.' : ''}`,
   })
 }

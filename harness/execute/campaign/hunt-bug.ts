@@ -68,11 +68,11 @@ export function bugNamed(name: string): Bug {
   const bug = BUGS.find((each) => each.name === name)
   if (bug !== undefined) return bug
   if (txnKv.bugs.includes(name))
-    throw new UsageError('UNKNOWN_BUG', `${name} is a defect of txn-kv, and this command tests those of ${SYSTEM}`, {
+    throw new UsageError('UNKNOWN_BUG', `${name} is a bug of txn-kv, and this command tests those of ${SYSTEM}`, {
       hint: `Use \`ordeal explore --system txn-kv --bug ${name}\`.`,
     })
   if (WATCH_BUGS.some((each) => each.name === name))
-    throw new UsageError('UNKNOWN_BUG', `${name} is a defect of watches, and this command tests those of Raft`, {
+    throw new UsageError('UNKNOWN_BUG', `${name} is a bug of watches, and this command tests those of Raft`, {
       hint: `Use \`ordeal explore --bug ${name}\`.`,
     })
   const valid = BUGS.map((each) => each.name)

@@ -25,6 +25,7 @@ import { RunStore } from '../../run/store/store.ts'
 import { CONTAINER_PORTS } from '../../runtime/docker/port-names.ts'
 import { runPrefix } from '../../runtime/start.ts'
 import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
+import { testOf } from '../ci-variables.ts'
 import { displayPath } from '../display-path.ts'
 import { keepingLogs } from '../keeping-logs.ts'
 import { type Observer, sharingOf } from '../observer.ts'
@@ -122,7 +123,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // 3. Make the record from the stored files, as `ordeal check` does.
   onStep('judging')
   const { record: judged, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
-  const record = withQuotes(store.directory, judged, history)
+  const record = { ...withQuotes(store.directory, judged, history), ...testOf(observer) }
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
   // A form that fails for another reason would not mention this, and the user would take the elections for checked.
   const unchecked = record.results.find(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown')

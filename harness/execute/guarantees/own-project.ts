@@ -19,7 +19,7 @@ export async function withProject<Options extends ScenarioOptions>(
   return { ...options, ...(project && { project }) }
 }
 
-const NOT_FRESH = 'each try of a directed scenario needs a fresh cluster, so it cannot use one that is already running'
+const NOT_FRESH = 'each try of a scenario needs a fresh cluster, so it cannot use one that is already running'
 
 function needsFile(reason: string): UsageError {
   return new UsageError('ATTACH', reason, {
@@ -34,7 +34,7 @@ export function storedProject({ attached, roles }: RunningCluster): RunningClust
   const { compose, containers, servers, standIn } = attached
   if (compose === undefined || containers === undefined || servers !== undefined) throw needsFile(NOT_FRESH)
   if (standIn !== undefined)
-    throw new UsageError('NOT_TOGETHER', 'a directed scenario cannot use the stand-in for EventBridge', {
+    throw new UsageError('NOT_TOGETHER', 'a scenario cannot use the stand-in for EventBridge', {
       hint: 'Test this project with `ordeal run --workload eventually`.',
     })
   return { attached: withoutSecrets(attached), ...(roles && { roles }) }

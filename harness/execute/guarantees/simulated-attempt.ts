@@ -27,6 +27,7 @@ import {
 import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster, startWithLeader } from '../../simulator/runtime/cluster.ts'
 import type { SimObserver } from '../../simulator/runtime/observer.ts'
+import { testOf } from '../ci-variables.ts'
 import { displayPath } from '../display-path.ts'
 import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
@@ -118,7 +119,7 @@ export function simulateAndKeep(
   } finally {
     store.close()
   }
-  const record = recordOf(finished)
+  const record = { ...recordOf(finished), ...testOf(observer) }
   warnOfUnwritten(
     store.directory,
     writeScriptReports(store.directory, record, finished.evidence.history, commandOfPages()),

@@ -77,7 +77,7 @@ export type StoredAttempt = {
 export function readAttemptSpec(directory: string): AttemptSpec {
   if (storedKind(directory) !== 'attempt')
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${SCRIPT_FILE}`, {
-      hint: 'Give the folder of one attempt of a directed scenario.',
+      hint: 'Give the folder of one attempt of a scenario.',
       facts: { directory },
     })
   const spec = readJson(directory, SCRIPT_FILE) as AttemptSpec | null

@@ -7,7 +7,7 @@ import type { History } from '../../../harness/core/history/history.ts'
 import { STALLED } from '../../../harness/core/results/script-record.ts'
 import { mergeVerdicts } from '../../../harness/core/verdict.ts'
 import { diagnosisParagraphs } from '../../diagnosis/raft-diagnosis.ts'
-import { foundIn, totalsOfForms } from '../../form-attempts.ts'
+import { commitOf, foundIn, totalsOfForms } from '../../form-attempts.ts'
 import { asSentence, capitalized, counted, dateText, listed } from '../../format.ts'
 import {
   caseOf,
@@ -23,7 +23,7 @@ import {
   systemName,
 } from '../../guarantee-cases.ts'
 import { EVIDENCE, evidenceOfForms, gradeOf, notTested, systemsOf } from '../../guarantee-limits.ts'
-import { VERDICT_SYMBOL } from '../../run-sentences.ts'
+import { commitFacts, VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { withNodeNames } from '../../script-roles.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, definition, details, note, scrollable, tag, totalFigures, verdictCard } from '../blocks.ts'
@@ -75,9 +75,10 @@ export function guaranteesPage(page: GuaranteesPage): string {
   const attempts = forms.reduce((sum, { results }) => sum + results.length, 0)
   const subtitle = `${counted(forms.length, 'forced situation')} · ${counted(attempts, 'attempt')} in all`
   const totals = totalsOfForms(forms)
+  const commit = commitFacts(commitOf(forms))
   return htmlDocument({
-    title: `${VERDICT_SYMBOL[verdict]} ${headline}`,
-    brand: ['guarantees', dateText(startedAt)],
+    title: [`${VERDICT_SYMBOL[verdict]} ${headline}`, ...commit].join(' · '),
+    brand: ['guarantees', [...commit, dateText(startedAt)].join(' · ')],
     styles: [STYLE, RAFT_STYLE, STEPPER_STYLE, PAGE_STYLE],
     main: ownLines(
       verdictCard(verdict, headline, subtitle, [
@@ -129,7 +130,11 @@ function headlineOf(forms: readonly ReportedForm[]): string {
 function matrix(headings: readonly Heading[], forms: readonly ReportedForm[]): Markup {
   const rows = headings.flatMap((heading) => heading.cases.map((each) => ({ ...each, heading })))
   const columns: readonly Column<(typeof rows)[number]>[] = [
-    { head: 'Case', isRowHeader: true, cell: ({ is, title }) => html`<a href="#${is ?? 'other'}-case">${title}</a>` },
+    {
+      head: 'Guarantee',
+      isRowHeader: true,
+      cell: ({ is, title }) => html`<a href="#${is ?? 'other'}-case">${title}</a>`,
+    },
     ...systemsOf(forms).map(
       (system): Column<(typeof rows)[number]> => ({
         head: system,
@@ -193,7 +198,7 @@ function column(forms: readonly ReportedForm[], isInCase: boolean, page: Guarant
   return html`<div class="system">${ownLines(
     html`<div>${isInCase ? html`<h4>${title}</h4>` : html`<h3>${title}</h3>`}<p class="small">${formLine(chosen, page)}</p>${findingsOf(chosen)}</div>`,
     html`<div>${stepsOf(chosen)}</div>`,
-    html`<div>${others.length > 0 && [html`<p class="after soft small">Other forms of this case</p>`, bulletList(others, 'forms')]}</div>`,
+    html`<div>${others.length > 0 && [html`<p class="after soft small">Other forms</p>`, bulletList(others, 'forms')]}</div>`,
   )}</div>`
 }
 

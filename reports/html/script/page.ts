@@ -15,7 +15,7 @@ import { asSentence, counted, dateText, seconds, value } from '../../format.ts'
 import { guessText } from '../../guarantee-cases.ts'
 import type { StepLines } from '../../log-window.ts'
 import type { PlanSource } from '../../plan-sources.ts'
-import { VERDICT_SYMBOL } from '../../run-sentences.ts'
+import { testFacts, VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { membersOf, withNodeNames } from '../../script-roles.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
@@ -37,7 +37,7 @@ import { STEPPER_STYLE } from './stepper-style.ts'
 
 const FILES: readonly (readonly [string, string])[] = [
   ['record.json', 'everything on this page, and more'],
-  ['history.jsonl', 'every op, one JSON object a line'],
+  ['history.jsonl', 'every operation, one JSON object a line'],
   ['play.json', 'how the attempt went, with its notes'],
   ['script.json', 'what was run'],
 ]
@@ -71,8 +71,11 @@ export function scriptReport(
   const source =
     sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({
-    title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${scriptTitle(record)}`,
-    brand: ['directed scenario', `${record.plan.scenario} · ${dateText(record.startedAt)}`],
+    title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${[...testFacts(record), scriptTitle(record)].join(' · ')}`,
+    brand: [
+      'scenario',
+      [record.test?.name ? [] : record.plan.scenario, testFacts(record), dateText(record.startedAt)].flat().join(' · '),
+    ],
     styles: [
       STYLE,
       RAFT_STYLE,
@@ -182,9 +185,9 @@ function group(title: string, facts: readonly Fact[], record: ScriptRecord): Con
     return [clipped(fact.sentence, LONGEST_SENTENCE), guess !== undefined && note(guess), proofList(fact.proofs, shown)]
   }
   const columns: readonly Column<Fact>[] = [
-    { head: 'Fact', isRowHeader: true, cell: ({ name }) => name },
     { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_LABEL[status]) },
-    { head: 'Found', cell: found },
+    { head: 'Fact', cell: found },
+    { head: 'Name in record.json', cell: ({ name }) => html`<span class="mono soft">${name}</span>` },
   ]
   return scrollable(
     title,

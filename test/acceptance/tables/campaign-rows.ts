@@ -10,7 +10,7 @@ export const SIMULATOR = [
       `${n(verdicts.valid)} valid; the rarest coverage mark in ${n(Math.min(...Object.values(markedCases)))} cases`,
   ],
   [
-    'a search for each [deliberate defect](../generated/bugs.md)',
+    'a search for each [deliberate bug](../generated/bugs.md)',
     'bugs-searched',
     ([{ caught, of, rows, byClientsAlone, clientBudget }]) =>
       `${caught} of ${of} found, by seed ${most(rows, 'seed')} at the latest; ${byClientsAlone} from the history alone, in the first failing seed or within ${clientBudget} seeds`,
@@ -34,7 +34,7 @@ export const SIMULATOR = [
   [
     'six election algorithms, 1 000 seeds each',
     'elections-simulated',
-    ([run]) => `${total(run.rows, 'valid')} runs valid, ${run.defectsFound} planted defects found; ${n(run.seconds)} s`,
+    ([run]) => `${total(run.rows, 'valid')} runs valid, ${run.defectsFound} deliberate bugs found; ${n(run.seconds)} s`,
   ],
 ]
 

@@ -110,7 +110,7 @@ const REAL_CLUSTERS = [
       `${valid(cases.filter(({ verdict }) => verdict))}; ${total(
         cases.filter(({ held }) => held),
         'held',
-      )} directed scenarios held`,
+      )} scenarios held`,
   ],
 ]
 
@@ -128,7 +128,7 @@ const DIRECTED_SCENARIOS = [
       `${run.forms} forms; each reached and held in ${run.heldLeast < run.repeats ? 'at least ' : ''}${n(run.heldLeast)}; ${n(run.seconds)} s in all`,
   ],
   [
-    'raft-kv, each form with [the defects that it must catch](../generated/bugs.md#which-form-catches-which-defect)',
+    'raft-kv, each form with [the defects that it must catch](../generated/bugs.md#which-form-catches-which-bug)',
     'raft-kv-catches',
     ([run]) =>
       `${run.forms} forms, ${run.bugs} defects, ${run.pairs} pairs; each pair violated in ${run.violatedLeast < run.seeds ? 'at least ' : ''}${run.violatedLeast} of ${run.seeds} seeds`,
@@ -240,7 +240,7 @@ const HISTORIES = [
     'the sentences of failing simulated runs, each checked against the history and the trace',
     'true-sentences',
     ([{ runs, defects, sentences, problems }]) =>
-      `${problems} false of ${n(sentences)} in *What* and *Why*; ${runs} runs, ${defects} planted defects`,
+      `${problems} false of ${n(sentences)} in *What* and *Why*; ${runs} runs, ${defects} deliberate bugs`,
   ],
   [
     'checking and reporting a generated `register` history of eight hours at 1 000 operations a second',
@@ -370,7 +370,7 @@ const ISOLATION = [
 
 export const SECTIONS = {
   'Real clusters': REAL_CLUSTERS,
-  'Directed scenarios': DIRECTED_SCENARIOS,
+  Scenarios: DIRECTED_SCENARIOS,
   'The guarantees from outside': OWN_RAFT,
   'Kafka and RabbitMQ': BROKERS,
   'Power loss and failing disks': POWER_LOSS,

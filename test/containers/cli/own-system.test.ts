@@ -124,7 +124,7 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
   it.each([
     ['no', 'guarantee violated', 1],
     ['yes', 'guarantee held', 0],
-  ])('runs a user-defined directed scenario on the example store with QUORUM=%s', async (quorum, outcome, exit) => {
+  ])('runs a user-defined scenario on the example store with QUORUM=%s', async (quorum, outcome, exit) => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'shop.ts'), SHOP.replace('QUORUM', `QUORUM: '${quorum}'`))
     writeFileSync(join(folder, 'client.py'), CLIENT?.code ?? '')

@@ -93,7 +93,7 @@ const REPORTS_INFO_AS_FAIL: ContainerSystem = {
   },
 }
 
-describeWithEngine('directed scenarios on etcd', () => {
+describeWithEngine('scenarios on etcd', () => {
   beforeAll(async () => {
     const { docker } = await connectEngine()
     await buildImage(docker, LINKS_IMAGE)

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-describeWithEngine('a directed scenario on Kafka', () => {
+describeWithEngine('a scenario on Kafka', () => {
   it('proves from the files that a cut-off leader had a record, and later overwrote it', async () => {
     const out = temporaryFolder()
     const form = 'uncommitted-record-overwritten:partition'

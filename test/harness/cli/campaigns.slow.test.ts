@@ -103,8 +103,8 @@ describe('ordeal shrink', () => {
 describe('ordeal bugs', () => {
   it('catches every planted bug by its known seeds and by its script, which all pass without the bug', async () => {
     const { exitCode, stdout } = await ordealHere(['bugs', ...ONE_WORKER])
-    expect(stdout).toContain(`${BUGS.length} of ${BUGS.length} defects found, by cases that pass without the defect`)
-    expect(stdout).toContain(`\n${Object.keys(FIRST_CLIENT_SEEDS).length} of ${BUGS.length} defects found from the`)
+    expect(stdout).toContain(`${BUGS.length} of ${BUGS.length} bugs found, by cases that pass without the bug`)
+    expect(stdout).toContain(`\n${Object.keys(FIRST_CLIENT_SEEDS).length} of ${BUGS.length} bugs found from the`)
     expect(stdout).not.toContain('✗')
     expect(exitCode).toBe(0)
   }, 300_000)

@@ -66,7 +66,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
   it.each([
     ['', 2],
     ['{}\n', 1],
-  ])('in a directed scenario with the history %j takes %i attempts', async (history, attempts) => {
+  ])('in a scenario with the history %j takes %i attempts', async (history, attempts) => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     vi.mocked(removeDeadRuns).mockResolvedValue()
     vi.mocked(getImages).mockResolvedValue(undefined)

@@ -74,6 +74,6 @@ describe('a directed scenario from a user’s file', () => {
   it('is refused if the file exports no directed scenario', async () => {
     await ordeal(['new', 'checker', 'other'], { cwd: folder })
     const none = await ordeal(['guarantees', './other.ts', '--system', 'raft-kv'], { cwd: folder })
-    expect([none.exitCode, none.stderr]).toEqual([2, expect.stringContaining('holds no directed scenario')])
+    expect([none.exitCode, none.stderr]).toEqual([2, expect.stringContaining('holds no scenario')])
   })
 })

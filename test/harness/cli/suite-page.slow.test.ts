@@ -58,7 +58,7 @@ describe('a suite with a known stale read', { timeout: 300_000 }, () => {
   it('has a short command in its summary, and the labelled rows of the failure', () => {
     const summary = readFileSync(join(folder, 'out/summary.md'), 'utf8')
     expect(summary).toContain('| no fsync, seed 1 | ')
-    expect(summary).toMatch(/- \*\*Why:\*\* .*Deliberate defect.*\n- \*\*Next:\*\* /)
+    expect(summary).toMatch(/- \*\*Why:\*\* .*Deliberate bug.*\n- \*\*Next:\*\* /)
     expect(summary).toContain(`ordeal suite ${folder}/a.yaml --only 'no fsync' --seeds 1 --out runs/repeat\n`)
   })
 

@@ -24,7 +24,7 @@ function expectRecheckIn(out) {
 describe('the record and the report of an invalid run include a recheck', () => {
   it.each([
     [
-      'a directed scenario',
+      'a scenario',
       {
         system: 'raft-kv',
         scenario: 'minority-write-rolled-back:client-deadline',

@@ -189,7 +189,7 @@ describe('a file that is given to the wrong command', () => {
   const PLAN = "import { plan } from 'ordeal'\nconst mine = plan(function* (t) { yield* t.kill('one') })\n"
 
   it.each([
-    ['run --nemesis', 'a.ts', 'export default { *script() {} }', 'is a directed scenario', 'ordeal guarantees'],
+    ['run --nemesis', 'a.ts', 'export default { *script() {} }', 'is a scenario', 'ordeal guarantees'],
     ['guarantees', 'a.yaml', '- { kill: one }', 'is a YAML or JSON file', 'ordeal run --nemesis'],
     ['guarantees', 'a.ts', `${PLAN}export default mine`, 'is a plan of faults', 'ordeal run --nemesis'],
     ['guarantees', 'a.ts', `${PLAN}export { mine }`, 'is a plan of faults', 'ordeal run --nemesis'],

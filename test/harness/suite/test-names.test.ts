@@ -41,3 +41,14 @@ it("a run of a suite has its cell's name and the commit, its failed assertion, a
   for (const junit of [read('*.xml')[0], ...read('**/junit.xml')])
     expect(junit).toContain(`<property name="commit" value="${commit}"/>`)
 })
+
+it("an attempt of a scenario has its cell's name and the commit", async () => {
+  const cwd = temporaryFolder()
+  const cell = { name: 'survives', system: 'raft-kv', scenario: 'leader-crash-after-commit:small', seeds: [1] }
+  writeFileSync(join(cwd, 'suite.json'), JSON.stringify({ include: [cell] }))
+  await ordeal(['suite', 'suite.json', '--out', 'out'], { cwd, env: { GITHUB_SHA: '0123456789abcdef' } })
+  const read = (pattern) => readFileSync(join(cwd, globSync(`out/**/${pattern}`, { cwd })[0]), 'utf8')
+  expect(read('report.html')).toContain('held · survives · commit 01234567 · ')
+  expect(read('guarantees*.html')).toContain(' · commit 01234567</title>')
+  expect(read('*-try1/junit.xml')).toContain('<property name="commit" value="0123456789abcdef"/>')
+})

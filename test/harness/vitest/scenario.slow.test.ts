@@ -49,7 +49,7 @@ describe('a scenario as a test', () => {
     out: OUT,
   })
 
-  guarantee('passes when a directed scenario is violated as expected', {
+  guarantee('passes when a scenario is violated as expected', {
     scenario: 'minority-write-rolled-back',
     system: 'raft-kv',
     settings: { bug: 'ack-on-leader-write' },

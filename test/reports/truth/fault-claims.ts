@@ -133,7 +133,7 @@ export const FAULT_CLAIMS = [
     )
   }),
   claim(
-    'Deliberate defect: {text}',
+    'Deliberate bug: {text}',
     ({ settings }, mistake) =>
       mistake === settings.bug ||
       [...BUGS, ...WATCH_BUGS].some(

@@ -24,7 +24,7 @@ it.each([
   [{ nodes: '2', set: ['replica-reads=none'] }, 'does not fit --nodes 2'],
   [{ nodes: '2', set: ['access=upsert'] }, 'a replica cannot write'],
   [{ version: '12.22' }, 'PostgreSQL 12.22 lacks wal_keep_size'],
-  [{ set: ['hold=until-released'] }, 'only a directed scenario'],
+  [{ set: ['hold=until-released'] }, 'only a scenario'],
 ])('a PostgreSQL run with the options %j is refused', (options, message) => {
   expect(() => scenarioFromOptions({ system: 'postgres', ...options }, 1)).toThrow(message)
 })

@@ -165,7 +165,7 @@ async function freeze(server: Docker.Container): Promise<void> {
 /** Returns the error for a power loss of nodes on plain volumes, whose unsynced writes the engine's kernel keeps. */
 function noPower(): UsageError {
   return new UsageError('NO_POWER', 'these nodes cannot lose power, because their data is on plain volumes', {
-    hint: "A directed scenario or a plan that computes its steps must name the fault beforehand: uses: ['power']\nOn attached containers, use `kill`.",
+    hint: "A scenario or a plan that computes its steps must name the fault beforehand: uses: ['power']\nOn attached containers, use `kill`.",
   })
 }
 
