@@ -1,4 +1,4 @@
-/** Renders the kill table for a terminal: one line for each planted defect, then what went wrong, then the totals. */
+/** Renders the kill table for a terminal: one line for each deliberate bug, then what went wrong, then the totals. */
 import {
   isKilled,
   isKilledByClients,
@@ -15,7 +15,7 @@ const HEAD = ['', 'bug', 'script', 'seed', 'found by', 'from the history alone']
 const STANDARD_NOTE = '* This seed gives a standard case, which `ordeal explore --standard --bug NAME` draws.'
 
 export function killTableText(rows: readonly KillRow[]): string {
-  const all = counted(rows.length, 'defect')
+  const all = counted(rows.length, 'bug')
   const lines = [
     ...tableLines([HEAD, ...rows.map(cellsOf)], (column) => HEAD[column] === 'seed'),
     '',
