@@ -1,6 +1,6 @@
 /**
- * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
- * get longer, since a restart would only throw their work away. A server that has crashed ends the wait at once.
+ * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that are still starting
+ * get longer while they show progress, since a restart would only throw their work away. A server that has crashed ends the wait at once.
  */
 import type { Standing } from '../../../nemesis/tasks/ask.ts'
 import type { AsyncCluster, RecoveryChecks } from '../../contracts/cluster.ts'

@@ -153,7 +153,7 @@ export async function startCluster(
     const ready = await whenReady(system, options, created, cluster)
     const administered = await administrator.administer(ready, system, created, options.upgrade)
     parts.portsOnceReady = cluster.ports
-    return withSignsOfRecovery(administered, created.nodes)
+    return withSignsOfRecovery(administered, system, created.nodes)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error

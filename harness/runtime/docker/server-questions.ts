@@ -6,7 +6,7 @@ import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError, withHint } from '../../core/errors.ts'
-import { awaitReady, type ReadinessOptions, type ReadinessQuestions, readyTimeoutWith } from '../readiness.ts'
+import { askOnce, awaitReady, type ReadinessOptions, type ReadinessQuestions, readyTimeoutWith } from '../readiness.ts'
 import { statusOf } from './engine/engine-errors.ts'
 import { limitsThatEnded } from './limit-watch.ts'
 import { lastLogLines } from './logs/container-logs.ts'
@@ -44,10 +44,19 @@ export async function awaitStart(
   }
 }
 
-/** Lets a wait for the cluster's recovery last while the servers' logs show progress, and end as soon as a server has crashed. */
-export function withSignsOfRecovery(cluster: AsyncCluster, nodes: readonly Server[]): AsyncCluster {
+/** Lets a wait for the cluster's recovery last while a starting server's log shows progress, and end as soon as a server has crashed. */
+export function withSignsOfRecovery(
+  cluster: AsyncCluster,
+  system: Pick<ContainerSystem, 'ready'>,
+  nodes: readonly Server[],
+): AsyncCluster {
   const { recovery } = cluster
-  const lastLines = ({ name }: NodeAddress) => lastLogLines(nodeNamed(nodes, name).server, LOG_LINES)
+  // A server that is ready logs its daily work, including ordeal's own questions, and that is no progress.
+  const lastLines = (node: NodeAddress): Promise<readonly string[]> =>
+    askOnce(node, (each, deadlineMs) => system.ready(each, deadlineMs)).then(
+      () => [],
+      () => lastLogLines(nodeNamed(nodes, node.name).server, LOG_LINES),
+    )
   const readyTimeout = (deadlineMs: number) => readyTimeoutWith(nodes, { lastLines }, { deadlineMs })
   return {
     ...cluster,

@@ -144,7 +144,7 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     await owner?.disks?.sync()
     const evidence =
       owner && asked.raftLog && discovery?.evidence(asked.raftLog, started.processes, owner.disks === undefined)
-    return withSignsOfRecovery({ ...cluster, ...evidence }, started.nodes)
+    return withSignsOfRecovery({ ...cluster, ...evidence }, system, started.nodes)
   } catch (error) {
     await discovery?.settled()
     await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.

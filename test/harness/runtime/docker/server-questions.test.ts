@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import type Docker from 'dockerode'
-import { expect, it } from 'vitest'
-import { serverQuestions } from '../../../../harness/runtime/docker/server-questions.ts'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { serverQuestions, withSignsOfRecovery } from '../../../../harness/runtime/docker/server-questions.ts'
 
 it('a node without clients is ready when its container runs', async () => {
   let Running = false
@@ -32,3 +32,20 @@ it.each([
     expect(await checkAlive?.(node).catch((error) => error.message)).toBe(message)
   },
 )
+
+it.each([
+  ['still starts', () => Promise.reject(new Error('refused')), 60_000],
+  ['is ready already', async () => {}, 40_000],
+])('new log lines of a node that %s leave a wait for recovery the right time', async (_, ready, leftMs) => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const lines = ['loading the log\n', 'building the index\n'].map((text) => Buffer.from(text))
+  const frame = (line) => Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0, line.length]), line])
+  const server = { modem: { dial: (_, done) => done(null, Readable.from([frame(lines.shift())])) } }
+  const nodes = [{ name: 'n1', address: '127.0.0.1', server }]
+  const wait = withSignsOfRecovery({ recovery: { withinMs: 60_000 } }, { ready }, nodes).recovery.patience()
+  vi.advanceTimersByTime(10_000)
+  await wait.leftMs()
+  vi.advanceTimersByTime(10_000)
+  expect(await wait.leftMs()).toBe(leftMs)
+})
