@@ -174,7 +174,7 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
       const held = records.filter((each) => each.verdict === 'valid').length
       const open = [...untested.map(({ plan }) => plan.form), ...(spec.weakReads ? ['the freshness of reads'] : [])]
       const rest = open.length === 0 ? '' : `; not tested: ${open.join(', ')}`
-      const headline = `Held in ${held} of ${counted(plans.length, 'forced situation')}${rest}`
+      const headline = `Held in ${held} of ${counted(plans.length, 'form')}${rest}`
       const totals = totalsOfForms(forms)
       const crashed = [...forms, ...untested].flatMap((form) => form.crashed ?? [])
       const figures = { headline, ...(totals && { totals }), ...crashFigures(crashed) }

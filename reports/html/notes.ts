@@ -14,7 +14,7 @@ const FILES: readonly (readonly [string, string])[] = [
   ['history.jsonl', 'every op, one JSON object a line'],
   ['record.json', 'everything on this page, and more'],
   ['scenario.json', 'what the run was started from'],
-  ['schedule.json', 'the faults that were drawn at random'],
+  ['schedule.json', 'the random faults, if any were drawn'],
 ]
 const PLAN_FILE = ['plan.yaml', 'the faults of this run as a plan, which --nemesis runs'] as const
 const MOST_NODES = 50

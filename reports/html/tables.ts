@@ -202,7 +202,7 @@ export function tested(record: RunRecord): Markup {
   ]
   const versionList = factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))
   const halves = [
-    html`<div><h3>Scenario ${scenario.name}</h3>${factList(facts)}</div>`,
+    html`<div><h3>Run ${scenario.name}</h3>${factList(facts)}</div>`,
     html`<div><h3>Versions</h3>${versionList}</div>`,
   ]
   const overview = card('tested', 'What was tested', ownLines(html`<div class="two">${halves}</div>`))

@@ -14,6 +14,11 @@ export function garbageRead(suspect: Suspect): NamedAnomaly | undefined {
   if (written.includes(value)) return undefined
   const opening = `${subject(keyHistory.key)}: ${operationText(suspect, failed)}`
   const alike = written.find((other) => other !== undefined && String(other) === String(value))
+  // With its outcome left open, a refused compare-and-set shows what it would have written.
+  const isRefused = keyHistory.operations.some(
+    ({ input }) => historyModel.effect(input, undefined).writes?.value === value,
+  )
+  const unwritten = isRefused ? `every compare-and-set to ${value} was refused` : `nothing ever wrote ${value}`
   // A write that began after the read had ended cannot be where the value came from.
   const firstFailed = keyHistory.failedValues.get(value)
   return firstFailed !== undefined && firstFailed <= (failed.operation.return ?? Number.POSITIVE_INFINITY)
@@ -26,7 +31,7 @@ export function garbageRead(suspect: Suspect): NamedAnomaly | undefined {
         name: 'garbage-read',
         sentence:
           alike === undefined
-            ? `${opening}, but nothing ever wrote ${value}`
+            ? `${opening}, but ${unwritten}`
             : `${opening}, a ${typeof value}, but only the ${typeof alike} ${alike} was written`,
         operations: [failed.operation],
       }

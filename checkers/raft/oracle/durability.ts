@@ -99,7 +99,7 @@ export function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[
   return conflicts.map(({ index, one, other }) =>
     whiteBox(
       'committed-entries-differ',
-      `at index ${index} ${one.node} took (${one.entry.term}, ${index}) for committed and ${other.node} took (${other.entry.term}, ${index})`,
+      `two entries counted as committed at index ${index}: one of term ${one.entry.term} on ${one.node}, and one of term ${other.entry.term} on ${other.node}`,
     ),
   )
 }

@@ -9,6 +9,8 @@ import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
 
+const NAMES_MAX = 4
+
 type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals' | 'violations'>>
 
 /** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system, and expecting one excuses no defect. */
@@ -27,7 +29,9 @@ export function comparisonText(
   isMet = false,
 ): string {
   const names = verdict === 'valid' ? [] : [...new Set(kinds)].filter((kind) => !ANOMALY_GROUPS.has(kind))
-  const found = `the verdict is ${verdict}${names.length === 0 ? '' : ` (${names.join(', ')})`}`
+  // A user who has got what was expected need not choose among many names.
+  const isListed = names.length > 0 && (!isMet || names.length <= NAMES_MAX)
+  const found = `the verdict is ${verdict}${isListed ? ` (${names.join(', ')})` : ''}`
   return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.`
 }
 

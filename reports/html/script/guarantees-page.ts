@@ -73,7 +73,7 @@ export function guaranteesPage(page: GuaranteesPage): string {
   const verdict = isOpen ? 'unknown' : found
   const headline = isOpen ? 'The command was interrupted before all scenarios had run' : headlineOf(forms)
   const attempts = forms.reduce((sum, { results }) => sum + results.length, 0)
-  const subtitle = `${counted(forms.length, 'forced situation')} · ${counted(attempts, 'attempt')} in all`
+  const subtitle = `${counted(forms.length, 'form')} · ${counted(attempts, 'attempt')} in all`
   const totals = totalsOfForms(forms)
   const commit = commitFacts(commitOf(forms))
   return htmlDocument({

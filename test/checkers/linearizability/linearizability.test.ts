@@ -109,6 +109,14 @@ describe('the linearizability checker', () => {
     expect(anomalies.map((anomaly) => anomaly.name)).toEqual([name])
   })
 
+  it('says so if the value that nobody wrote is that of a refused compare-and-set', () => {
+    const [{ name, sentence }] = check(versionedHistory('A: |-w1@3-| |-c7,8!1@3-| |-r8@4-|')).anomalies
+    expect([name, sentence]).toEqual([
+      'garbage-read',
+      expect.stringContaining('every compare-and-set to 8 was refused'),
+    ])
+  })
+
   it.each([
     [
       'a read that began before the newer write was over',

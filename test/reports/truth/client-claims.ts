@@ -138,6 +138,12 @@ const REGISTER_CLAIMS = [
     const reader = doer(all, text)
     return [reader?.saw, reader?.replaced].includes(value) && !all.some((op) => mayWrite(op, value))
   }),
+  claim("key '{word}': {deed}, but every compare-and-set to {value} was refused", (run, key, text, value) => {
+    const all = ofKey(run, key)
+    const reader = doer(all, text)
+    const isTried = all.some((op) => tries(op, value))
+    return [reader?.saw, reader?.replaced].includes(value) && isTried && !all.some((op) => mayWrite(op, value))
+  }),
   claim(
     "key '{word}': {deed}, but the operations that would have written {value} all failed",
     (run, key, text, value) => {
