@@ -54,7 +54,7 @@ export type FollowUpOrder = {
   readonly run: TimedRun
   readonly finding: string
   readonly budgetMs: number
-  /** The names of the findings that the exploration has already. A try that shows another one is kept. */
+  /** The labels of the findings that the exploration has already. A try that shows another one is kept. */
   readonly found: readonly string[]
 }
 

@@ -75,7 +75,7 @@ const occurrenceSchema = v.object({
   isOfObservation: v.exactOptional(v.literal(true)),
   /** The bugs of the system's list that have this symptom. */
   bugs: texts,
-  /** If present, the draw itself did not show it, but a try of a follow-up did. This is the try's folder, relative to the draw's. */
+  /** If present, a try of a follow-up showed it. This is the try's folder, relative to the draw's. */
   ofTry: v.exactOptional(v.string()),
   followUp: v.exactOptional(followUpSchema),
 })
@@ -174,4 +174,9 @@ export function shownIn(drawFolder: string, { ofTry }: Occurrence): string {
 /** Returns the folder from which the finding repeats best: that of its smallest plan, or else that of its example. */
 export function folderOf({ example: { folder }, followUp }: ExplorationFinding): string | undefined {
   return folder !== undefined && followUp?.smallest ? `${folder}/${followUp.smallest.folder}` : folder
+}
+
+/** A finding under promised conditions is worth more than the same one under others, so the two have different labels. */
+export function labelOf({ name, unspecified }: Occurrence): string {
+  return unspecified === undefined ? name : `${name}, unspecified`
 }

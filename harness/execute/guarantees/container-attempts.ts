@@ -114,7 +114,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
     observer.onStarted?.(runPrefix(store.directory))
     const logged = withLoggedClients(cluster, log)
     const times = { startMs, zeroAt: new Date(), monotonicNs: process.hrtime.bigint }
-    await runContainerAttempt({ ...parts, ...forRecord, ...times }, logged)
+    await runContainerAttempt({ ...parts, ...forRecord, ...testOf(observer), ...times }, logged)
   } finally {
     if (cluster !== undefined) onStep('removing the cluster')
     await tearDown({ store }, cluster)
@@ -123,7 +123,7 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // 3. Make the record from the stored files, as `ordeal check` does.
   onStep('judging')
   const { record: judged, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
-  const record = { ...withQuotes(store.directory, judged, history), ...testOf(observer) }
+  const record = withQuotes(store.directory, judged, history)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
   // A form that fails for another reason would not mention this, and the user would take the elections for checked.
   const unchecked = record.results.find(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown')

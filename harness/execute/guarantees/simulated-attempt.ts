@@ -110,7 +110,8 @@ export function simulateAndKeep(
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
   const { scenario, spec, copies } = prepared
-  const finished = simulateTry(prepared, startedAt, ownVersions())
+  const simulated = simulateTry(prepared, startedAt, ownVersions())
+  const finished = { ...simulated, details: { ...simulated.details, ...testOf(observer) } }
   const name = `${scenario.name}-${spec.form}`
   const store = RunStore.createNamed(out, name, `${spec.seed}-try${spec.attempt}`, startedAt)
   try {
@@ -119,7 +120,7 @@ export function simulateAndKeep(
   } finally {
     store.close()
   }
-  const record = { ...recordOf(finished), ...testOf(observer) }
+  const record = recordOf(finished)
   warnOfUnwritten(
     store.directory,
     writeScriptReports(store.directory, record, finished.evidence.history, commandOfPages()),

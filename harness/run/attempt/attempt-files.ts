@@ -12,6 +12,7 @@ import {
   type AttemptSpec,
   type Retrying,
   SCRIPT_RECORD_FORMAT,
+  type ScriptRecord,
   type ScriptTimings,
   type Stall,
 } from '../../core/results/script-record.ts'
@@ -32,6 +33,7 @@ const ATTEMPT_FILE = 'play.json'
 export type AttemptFacts = Retrying & {
   readonly startedAt: string
   readonly zeroAt?: string
+  readonly test?: NonNullable<ScriptRecord['test']>
   readonly terms?: Terms
   readonly versions: { readonly [name: string]: string }
   readonly readBack?: ReadBack

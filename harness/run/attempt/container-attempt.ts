@@ -28,6 +28,7 @@ export type ContainerAttemptParts = Attempted & {
   /** Returns further entries for `versions`, once the script has ended. */
   readonly sharing?: () => { readonly [name: string]: string }
   readonly replay: string
+  readonly test?: AttemptFacts['test']
   /** This is false if the host cannot delay packets. */
   readonly canDelay?: boolean
   /** The warnings that are known before the attempt. */
@@ -92,6 +93,7 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
     ...(termWatch && { terms: termWatch.terms }),
     ...(cluster.readBack && { readBack: cluster.readBack }),
     replay: parts.replay,
+    ...(parts.test && { test: parts.test }),
     timings: { startMs: parts.startMs, ...stopwatch.stop() },
     leftOut,
     ...(stopped === '' ? {} : { stopped, ...(isScriptDone && limits.length === 0 && { stoppedAfterScript: true }) }),

@@ -167,6 +167,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(scenario.upstream === undefined ? {} : { upstream: scenario.upstream }),
     startedAt,
     ...(details.zeroAt && { zeroAt: details.zeroAt }),
+    ...(details.test && { test: details.test }),
     outcome,
     ...(stopped === undefined ? {} : { stopped }),
     ...(warnings.length === 0 ? {} : { warnings }),

@@ -18,8 +18,11 @@ import type { JournalEntry } from '../journal.ts'
 /** An entry, with the id of the journal that has it. The entries of a journal must be in their order. */
 export type EntryOfShard = JournalEntry & { readonly journal: { readonly id: string } }
 
-/** `afterSeconds` is the time of this run and of all that its journal has before it. */
-type Draw = { readonly run: TimedRun & { readonly draw: DrawRecord }; readonly afterSeconds: number }
+/** For each finding, `afterSeconds` has the time of the entry that first showed it, and of all that its journal has before that. */
+type Draw = {
+  readonly run: TimedRun & { readonly draw: DrawRecord }
+  readonly afterSeconds: ReadonlyMap<string, number>
+}
 type Seen = Draw & { readonly finding: Occurrence }
 
 type SortedEntries = {
@@ -82,7 +85,8 @@ function drawsAmong(entries: readonly EntryOfShard[]): SortedEntries {
     if (!('status' in entry) || entry.draw === undefined) unjudged.set(entry.seed, entry)
     else if (earlier === undefined || entry.folder !== undefined) {
       const { cell: _, ...run } = { ...entry, draw: entry.draw, seconds: earlier?.run.seconds ?? entry.seconds }
-      draws.set(key, { run, afterSeconds: earlier?.afterSeconds ?? afterSeconds })
+      const times = entry.draw.findings.map(({ name }) => [name, afterSeconds] as const)
+      draws.set(key, { run, afterSeconds: new Map([...times, ...(earlier?.afterSeconds ?? [])]) })
     }
   }
   for (const { run } of draws.values()) unjudged.delete(run.seed)
@@ -112,7 +116,7 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
     // Whether a bug fits depends on the faults of a run too.
     bugs: [...new Set(seen.flatMap((each) => each.finding.bugs))],
     seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
-    firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds)),
+    firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds.get(finding.name) as number)),
     isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
     ...(reason !== undefined && { known: reason }),
     example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: shownIn(run.folder, finding) }) },

@@ -138,7 +138,8 @@ async function runFollowUp(
   invariant(draw !== undefined && finding !== undefined && run.folder !== undefined, 'a follow-up has a kept run')
   const folder = join(out, run.folder)
   const runWith = ({ followed, others }: Followed): CellRun => {
-    const findings = [...draw.findings.map((each) => (each === finding ? followed : each)), ...others]
+    const kept = draw.findings.filter((each) => !others.some((other) => other.name === each.name))
+    const findings = [...kept.map((each) => (each === finding ? followed : each)), ...others]
     return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, judging), folder }
   }
   const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))

@@ -1,12 +1,12 @@
 /** Repeats a finding of an exploration from its stored run, and shrinks it. Its tries may show other findings, which it keeps. */
 import { cpSync, globSync, rmSync } from 'node:fs'
-import { join, posix, relative, resolve } from 'node:path'
+import { basename, join, posix, relative, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { neededSentences } from '../../../reports/needed-parts.ts'
 import type { System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
-import { type FollowUp, type Occurrence, shownIn } from '../../core/results/exploration.ts'
+import { type FollowUp, labelOf, type Occurrence, shownIn } from '../../core/results/exploration.ts'
 import type { ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { errorForReport } from '../../execute/error-text.ts'
@@ -30,7 +30,7 @@ export type Followed = { readonly followed: Occurrence; readonly others: readonl
 type FollowedDraw = {
   readonly folder: string
   readonly system: System
-  /** The names of the findings that the exploration has already. */
+  /** The labels of the findings that the exploration has already. */
   readonly found: readonly string[]
   readonly onProgress: (soFar: Followed) => void
 }
@@ -40,7 +40,7 @@ export class FollowUpOfFinding {
   readonly #draw: FollowedDraw
   /** The folder of the run that showed the finding. */
   readonly #folder: string
-  readonly #others: Occurrence[] = []
+  readonly #others = new Map<string, Occurrence>()
   #tries = 0
   #best: ShrunkPlan | undefined
 
@@ -60,7 +60,7 @@ export class FollowUpOfFinding {
       const onTried = (tried: FinishedRun): void => this.#noteTry(tried, stored.scenario, observer)
       const onKept = (best: ShrunkPlan): void => this.#notePlan(best)
       const shrunk = await shrinkRun(failed, { out, budgetMs, freshTries: FRESH_TRIES, onTried, onKept }, observer)
-      return { followed: this.#describedBy(shrunk), others: this.#others }
+      return { followed: this.#describedBy(shrunk), others: [...this.#others.values()] }
     } catch (error) {
       observer.signal?.throwIfAborted()
       const isMiss = error instanceof UsageError && error.code === 'NOT_REPRODUCED'
@@ -74,7 +74,7 @@ export class FollowUpOfFinding {
   #soFar(error?: string): Followed {
     const smallest = this.#best && smallestOf(this.#best, this.#folder)
     const followUp = { tries: this.#tries, ...(smallest && { smallest }), ...(error !== undefined && { error }) }
-    return { followed: { ...this.#finding, followUp }, others: this.#others }
+    return { followed: { ...this.#finding, followUp }, others: [...this.#others.values()] }
   }
 
   #notePlan(best: ShrunkPlan): void {
@@ -86,16 +86,24 @@ export class FollowUpOfFinding {
     this.#tries += 1
     // Shrinking may have removed a setting on which a promise depends.
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
-    const { folder, system, found } = this.#draw
-    const names = new Set([...found, ...this.#others.map(({ name }) => name)])
-    const fresh = occurrencesIn(tried, system).filter(({ name }) => !names.has(name))
-    if (fresh[0] === undefined) return
-    const ofTry = posix.join(TRIES_FOLDER, encodeURIComponent(fresh[0].name))
-    const directory = join(folder, ofTry)
+    const fresh = this.#newIn(tried)
+    if (fresh.length === 0) return
+    const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
+    const directory = join(this.#draw.folder, ofTry)
     cpSync(tried.directory, directory, { recursive: true })
     withReports({ ...tried, directory }, undefined, observer)
-    this.#others.push(...fresh.map((each) => ({ ...each, ofTry })))
+    for (const each of fresh) this.#others.set(each.name, { ...each, ofTry })
     this.#draw.onProgress(this.#soFar())
+  }
+
+  #newIn(tried: FinishedRun): readonly Occurrence[] {
+    const labels = new Set([this.#finding.name, ...this.#draw.found, ...this.#others.values().map(labelOf)])
+    const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
+    const shown = occurrencesIn(tried, this.#draw.system)
+    // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
+    const mayBeSymptom =
+      this.#finding.kind === 'anomaly' || shown.some((each) => each.kind === 'anomaly' && isOld(each))
+    return shown.filter((each) => !isOld(each) && !(each.kind === 'anomaly' && mayBeSymptom))
   }
 
   /** The small run describes the finding from now on. */

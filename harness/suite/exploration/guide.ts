@@ -1,6 +1,13 @@
 /** Decides when an exploration follows up a finding, and which seeds it skips. It reads no clock: the journal's entries have the times. */
 import { Random } from '../../core/random.ts'
-import { counts, type DrawnTest, type DrawRecord, knownAs, type Occurrence } from '../../core/results/exploration.ts'
+import {
+  counts,
+  type DrawnTest,
+  type DrawRecord,
+  knownAs,
+  labelOf,
+  type Occurrence,
+} from '../../core/results/exploration.ts'
 import type { TimedRun } from '../../core/results/suite-result.ts'
 import type { JournalEntry } from '../journal.ts'
 import type { FollowUpOrder, Guide } from '../runner-contract.ts'
@@ -65,7 +72,7 @@ export class ExplorationGuide implements Guide {
     if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
     this.#followed.add(next.finding.name)
     this.#following = next.run.seed
-    const found = [...this.#runs.values()].flatMap(({ draw }) => draw.findings.map(({ name }) => name))
+    const found = [...this.#runs.values()].flatMap(({ draw }) => draw.findings.map(labelOf))
     return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs), found }
   }
 

@@ -59,9 +59,11 @@ export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo }: D
   return `${load}, for ${faults.some(isSweep) ? 'up to ' : ''}${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
 }
 
-/** The draw of such a finding does not show it, so its command may not repeat it. */
 export function tryText({ ofTry }: ExplorationFinding): string | undefined {
-  return ofTry && 'It came in a try that repeated or shrank another finding of that draw, and not in the draw itself.'
+  return (
+    ofTry &&
+    'It came in a try that repeated or shrank another finding of its draw, so the test of that draw may not show it.'
+  )
 }
 
 export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {

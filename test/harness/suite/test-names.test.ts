@@ -48,6 +48,7 @@ it("an attempt of a scenario has its cell's name and the commit", async () => {
   writeFileSync(join(cwd, 'suite.json'), JSON.stringify({ include: [cell] }))
   await ordeal(['suite', 'suite.json', '--out', 'out'], { cwd, env: { GITHUB_SHA: '0123456789abcdef' } })
   const read = (pattern) => readFileSync(join(cwd, globSync(`out/**/${pattern}`, { cwd })[0]), 'utf8')
+  await ordeal(['report', globSync('out/**/*-try1', { cwd })[0]], { cwd })
   expect(read('report.html')).toContain('held · survives · commit 01234567 · ')
   expect(read('guarantees*.html')).toContain(' · commit 01234567</title>')
   expect(read('*-try1/junit.xml')).toContain('<property name="commit" value="0123456789abcdef"/>')

@@ -96,6 +96,14 @@ describe('the analysis of an exploration', () => {
     })
   })
 
+  it('gives the finding of a try the folder of that try, and the time of its follow-up', () => {
+    const later = drawEntry(1, [LOSS, { ...CRASH, ofTry: 'tries/1' }], { followedUp: LOSS.name, seconds: 200 })
+    expect(analysisOf(resultOf([drawEntry(1, [LOSS]), later])).findings).toMatchObject([
+      { firstAfterSeconds: 60, example: { folder: 'a/run-1' } },
+      { firstAfterSeconds: 260, example: { folder: 'a/run-1/tries/1' } },
+    ])
+  })
+
   it('keeps the run if its follow-up was stopped, or lost its files', () => {
     const { folder: _, ...lost } = followedUp(1)
     for (const later of [lost, { cell: 0, seed: 1, cutOff: true, seconds: 9 }]) {

@@ -1,0 +1,20 @@
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { openStored, recorded } from '../../../../harness/execute/stored-folder.ts'
+import { prepareStoredRun } from '../../../../harness/scenario/prepare-stored-run.ts'
+import { FollowUpOfFinding } from '../../../../harness/suite/exploration/follow-up.ts'
+import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
+import { ordeal, temporaryFolder } from '../../../support/ordeal-command.ts'
+
+it('the tries of a loss do not make findings of its other symptoms', async () => {
+  const cwd = temporaryFolder()
+  const options = '--set bug=ack-on-leader-write --nemesis kill,partition --time 12s --rate 50 --seed 1'
+  await ordeal(['run', ...options.split(' ')], { cwd })
+  const folder = realpathSync(join(cwd, 'runs/latest'))
+  const { system } = await prepareStoredRun(folder, true, undefined, false)
+  const [loss] = occurrencesIn(recorded(openStored(folder)), system)
+  const followUp = new FollowUpOfFinding(loss, { folder, system, found: [loss.name], onProgress() {} })
+  const { followed, others } = await followUp.run(60_000, {})
+  expect([followed.name, followed.followUp.smallest.faults > 0, others]).toEqual(['lost-write', true, []])
+})
