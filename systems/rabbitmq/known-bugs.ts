@@ -38,7 +38,8 @@ export const knownBugs: readonly KnownBug[] = [
 ]
 
 /** These functions make the answer to a GET of the management API. Ordeal sends those only to ask for the state of the cluster. */
-const ANSWERS_GET = /^(cowboy_rest:set_resp_body|rabbit_mgmt_util:reply0?|rabbit_mgmt_wm_\w+:to_json|thoas_encode:\w+)$/
+const ANSWERS_GET =
+  /^(cowboy_rest:set_resp_body|rabbit_mgmt_util:reply0?|rabbit_mgmt_wm_\w+:to_json|(rabbit_mgmt_wm_quorum_queue_status|thoas_encode):\w+)$/
 
 export function isCrashOfObservation(process: string | undefined, frames: readonly string[]): boolean {
   return process === 'cowboy_stream_h' && frames.some((frame) => ANSWERS_GET.test(frame))
