@@ -20,6 +20,12 @@ export const knownBugs: readonly KnownBug[] = [
     },
   },
   {
+    name: 'rabbitmq/ra#649',
+    what: 'a replica crashes at each start if its queue was being deleted when its node stopped',
+    isIn: (version) => version === '4.0.5',
+    crashes: ['crash-bad-return-from-state-function-in-gen-statem-loop-state-callback-cf0c7d'],
+  },
+  {
     what: 'the write-ahead log can crash when a former leader returns',
     isIn: (version) => version === '4.2.5',
     newer: '4.3.6',

@@ -23,7 +23,8 @@ export const explore: Variations = {
   },
   events: {
     'a replica received a snapshot': /queue '.*receiving snapshot chunk/,
-    'a write-ahead log was flushed to segments': /segment_writer in 'quorum_queues': completed flush/,
+    'a write-ahead log was flushed to segments':
+      /segment_writer( in 'quorum_queues': completed flush|: deleting wal file)/,
     'a replica refused an append': /queue '.*: (term mismatch|follower did not have entry)/,
     'a stream elected a new writer': /rabbit_stream_coordinator: started writer .* in [2-9]/,
   },

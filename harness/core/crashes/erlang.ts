@@ -37,6 +37,8 @@ const FAILED_MATCHES =
   /^(badmatch|bad_generator|case_clause|try_clause|bad_return_value|bad_return_from_state_function)$/
 /** A reason names its error first. Later atoms belong to a state or a request. */
 const TELLING_ATOMS = 8
+/** A prefix with a time has at least this many characters. */
+const PREFIX_LEAST = 16
 const DEPTH_MAX = 12
 const FUNCTION =
   /(?:function clause matching|undefined function|in function|in operator|in call from|in(?= \S+\/\d+ line )) ([^\s(]+)/g
@@ -65,7 +67,9 @@ function withoutClass(text: string): string {
 function textOf(lines: Lines): { readonly text: string; readonly to: number } {
   const first = lines(0) as string
   const { 0: opening, index } = OPENING.exec(first) as RegExpExecArray
-  const prefix = first.slice(0, index).trimEnd()
+  // A dying VM also writes to stderr, so a part of that text may stand before the first line's prefix.
+  const start = first.indexOf((lines(1) ?? '').slice(0, PREFIX_LEAST))
+  const prefix = first.slice(start < index - PREFIX_LEAST ? Math.max(0, start) : 0, index).trimEnd()
   const isRepeated = prefix !== '' && lines(1)?.startsWith(prefix) === true
   const parts = [first.slice(index + opening.length)]
   while (!AFTER_REASON.test(parts.at(-1) as string)) {

@@ -219,6 +219,11 @@ describe('a report', () => {
     expect(crashesIn(ofDisk + between + trace(`ERROR giving up\njava.lang.${type}`))).toHaveLength(length)
   })
 
+  it('keeps its name if another writer has put text before its first line', () => {
+    const torn = sample('rabbitmq-wal').replaceAll(/^.*crasher:$/gm, "c$^0/1-0-',1$&")
+    expect([torn === sample('rabbitmq-wal'), namesIn(torn)]).toEqual([false, namesIn(sample('rabbitmq-wal'))])
+  })
+
   it('keeps its frames if another thread logs between them', () => {
     for (const name of ['go-nil', 'jvm-logged', 'python-thread']) {
       const mixed = sample(name).replaceAll(/^\s.*\n/gm, '$&12:00:00 INFO serving\n')
