@@ -139,14 +139,14 @@ export function readsSaw(
       const proofs = [
         {
           op: completion?.index ?? invocation.index,
-          shows: `${invocation.f} at ${invocation.node ?? '?'}: ${JSON.stringify(completion?.value ?? null)}`,
+          shows: `${readText(invocation)}: ${JSON.stringify(completion?.value ?? null)}`,
         },
       ]
-      if (completion?.type !== 'ok') return unknown(`a read at ${invocation.node ?? '?'} was not answered`, proofs)
+      if (completion?.type !== 'ok') return unknown(`${readText(invocation)} was not answered`, proofs)
       const seen = seenBy(completion)
       return seen === value
         ? proved('', proofs)
-        : witnessed(`a read at ${invocation.node ?? '?'} saw ${described(seen)} and not ${described(value)}`, proofs)
+        : witnessed(`${readText(invocation)} saw ${described(seen)} and not ${described(value)}`, proofs)
     }),
   )
 }
@@ -161,13 +161,17 @@ export function neverSeen(notes: ScriptNotes, history: History): Ruling {
     if (!isClientOp(op) || op.type !== 'ok' || op.key !== key || !isRead(op.f)) continue
     reads++
     if (seenBy(op) === value)
-      return witnessed(`${op.f} at ${op.node ?? '?'} saw the value ${JSON.stringify(value)}${ofEntry(notes)}`, [
+      return witnessed(`${readText(op)} saw the value ${JSON.stringify(value)}${ofEntry(notes)}`, [
         { op: op.index, shows: JSON.stringify(op.value) },
       ])
   }
   return reads === 0
     ? unknown('nobody read')
     : proved(`${reads} reads, none of which saw the value ${JSON.stringify(value)}`)
+}
+
+function readText({ f, node = '?' }: Pick<ClientOp, 'f' | 'node'>): string {
+  return `${f === 'read-local' ? 'a read of the local state' : 'a read'} at ${node}`
 }
 
 function isRead(f: string): boolean {

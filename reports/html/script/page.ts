@@ -185,9 +185,9 @@ function group(title: string, facts: readonly Fact[], record: ScriptRecord): Con
     return [clipped(fact.sentence, LONGEST_SENTENCE), guess !== undefined && note(guess), proofList(fact.proofs, shown)]
   }
   const columns: readonly Column<Fact>[] = [
+    { head: 'Fact', isRowHeader: true, cell: ({ name }) => name },
     { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_LABEL[status]) },
-    { head: 'Fact', cell: found },
-    { head: 'Name in record.json', cell: ({ name }) => html`<span class="mono soft">${name}</span>` },
+    { head: 'Found', cell: found },
   ]
   return scrollable(
     title,

@@ -13,7 +13,7 @@ describe('the page of a directed scenario', () => {
       '<h1 id="verdict">The guarantee held: a write survives</h1>',
     )
     expect(count(page, '✓ proved')).toBe(sample.record.facts.length)
-    for (const { name } of sample.record.facts) expect(page).toContain(`<span class="mono soft">${name}</span>`)
+    for (const { name } of sample.record.facts) expect(page).toContain(`<th scope="row">${name}</th>`)
     expect(page).toContain('may still be committed')
   })
 
