@@ -55,6 +55,11 @@ function isReadOnlyTransaction({ f, value }: OpCall): boolean {
   return f === TRANSACTION ? kinds.every((kind) => kind === 'r') : kinds.includes('poll') && !kinds.includes('send')
 }
 
+/** Returns true for a transaction that its workload aborts or abandons on purpose. It lists that as its last step, or as its `ending`. */
+export function isMeantToAbort(value: unknown): boolean {
+  return ['abort', 'abandon'].includes(Array.isArray(value) ? value.at(-1)?.[0] : Object(value).ending)
+}
+
 /** Returns true for the answer of a write that changed nothing. A store with a full disk can still refuse a compare-and-set. */
 export function changedNothing({ f, value }: OpCall, rules?: Declared): boolean {
   const unchanged = rules?.functions[f]?.unchanged
@@ -92,7 +97,7 @@ export function queuesAsked(history: History, index: number, rules?: OutageRules
   const sends = steps.filter((step) => step?.[0] === 'send')
   const topics = [...new Set<string>(sends.map((step) => step[1]))]
   // A transaction that fails is held against a topic only if it sent to no other, and was meant to commit.
-  const isClear = topics.length === 1 && !['abort', 'abandon'].includes(steps.at(-1)?.[0])
+  const isClear = topics.length === 1 && !isMeantToAbort(steps)
   return isClear || isSuccess(history, index) ? topics : []
 }
 

@@ -6,7 +6,7 @@ import type { Workload } from '../../contracts/workload.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import type { ClientOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
-import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
+import { changedNothing, hasSucceeded, isMeantToAbort, outageKindOf } from '../../core/outages/requests.ts'
 import { type Outcome, RequestKind } from './request-kind.ts'
 
 /** The beginning ends this long after the first write at the latest, because a system may also break without a fault. */
@@ -52,7 +52,8 @@ export class RecoveryWatch {
     const rules = { functions: this.#workload.schema }
     const isServed = this.#workload.closing?.isServed?.[f]
     const of = outageKindOf(op, rules) ?? (isServed && 'read')
-    if (of === undefined) return
+    // A short beginning may have no such transaction, and their share would then seem to rise.
+    if (of === undefined || isMeantToAbort(op.value)) return
     const kind = this.#kinds[of].get(f) ?? new RequestKind(f, of)
     this.#kinds[of].set(f, kind)
     const isIdle = op.type === 'ok' && (changedNothing(op, rules) || isServed?.(op.value) === false)
