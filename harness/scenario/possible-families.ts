@@ -151,7 +151,7 @@ function refusedIfAttached(family: FaultFamily, system: System, isRunning: boole
     .map((port) => `attached containers do not support ${abilityOf(port)}`)
 }
 
-export function isAdministration({ needs }: FaultFamily): boolean {
+export function isAdministration({ needs }: Pick<FaultFamily, 'needs'>): boolean {
   return needs.includes('admin') || needs.includes('version')
 }
 
@@ -190,6 +190,8 @@ export function lacking(
   return family.needs.flatMap((port) => {
     if (isClockOf(system, port)) return refusals.clocks ?? []
     if ((port === 'disk' || port === 'lines') && system.runtime === 'containers') return refusals[port] ?? []
+    if (!ports.includes(port) && system.runtime === 'containers' && isAdministration({ needs: [port] }))
+      return `ordeal has no way to make ${abilityOf(port)} on this cluster of ${system.name}`
     if (!ports.includes(port)) return `${where(system, settings)} do not support ${abilityOf(port)}`
     return system.runtime === 'containers' ? (refusalOf(port, refusals) ?? []) : []
   })
