@@ -15,7 +15,7 @@ import {
 } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
 import { subjectsOf } from './check-subjects.ts'
-import { count, counted, listed, seconds } from './format.ts'
+import { count, counted, dateText, listed, seconds } from './format.ts'
 import { withoutClientsText } from './nodes-called.ts'
 import { plansText } from './plan-steps.ts'
 import { clipped } from './visible.ts'
@@ -221,4 +221,9 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
 /** Formats counts of outcomes, such as '5 927 ok, 34 failed, 39 of unknown outcome'. */
 export function outcomeText({ ok, fail, info }: OpCounts): string {
   return `${count(ok)} ok, ${count(fail)} failed, ${count(info)} of unknown outcome`
+}
+
+/** Returns the line at the top of a page. It has the user's name for the test, or else `ownName`, and then the commit and the date. */
+export function headerText(record: Pick<RunRecord, 'test' | 'startedAt'>, ownName: string): string {
+  return [record.test?.name ? [] : ownName, testFacts(record), dateText(record.startedAt)].flat().join(' · ')
 }

@@ -137,7 +137,9 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     const images = imagesOf(turn.cell, cellObserver)
     await images.catch(() => {}) // `runTurn` records this error.
     // A pod sends its folders only when a turn ends, so its journal could not name them earlier.
-    const onInterim = (soFar: unknown) => onEntry ?? appendToJournal(directory, interimEntry(turn, soFar, directory))
+    const onInterim = (soFar: unknown): void => {
+      if (!onEntry) appendToJournal(directory, interimEntry(turn, soFar, directory))
+    }
     const limited = { ...cellObserver, onInterim, signal: AbortSignal.any([signal, budget.timeUp]) }
     const { attempt, ending } = await runTurn(turn, keeping, withPages, limited, images)
     signal.throwIfAborted()
@@ -164,7 +166,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   }
 }
 
-/** Ctrl-C writes the reports from the journal, so it gets what a follow-up has found so far. The last entry will have the time. */
+/** Returns the entry of a follow-up that is still under way, so that Ctrl-C can report it. Only the final entry counts its seconds. */
 function interimEntry({ cell }: SuiteTurn, soFar: unknown, directory: string): JournalEntry {
   const { kinds: _, forms: __, folder = directory, ...run } = soFar as CellRun
   return { cell, ...run, folder: relative(directory, folder), seconds: 0 }

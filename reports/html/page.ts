@@ -11,10 +11,9 @@ import { isOwnCode } from '../../harness/core/own-code.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { namedDamages } from '../damage.ts'
 import { faultViews } from '../fault-view.ts'
-import { dateText } from '../format.ts'
 import type { LogWindow, RunLog } from '../log-window.ts'
 import type { PlanSource } from '../plan-sources.ts'
-import { runFacts, testFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
+import { headerText, runFacts, testFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { SCRIPT } from './browser/script-text.ts'
 import { CHART_STYLE } from './charts/chart-style.ts'
 import { crashPointSection } from './crash-points.ts'
@@ -95,10 +94,7 @@ export function htmlReport(
   ]
   return htmlDocument({
     title,
-    brand: [
-      'report',
-      [record.test?.name ? [] : record.scenario.name, testFacts(record), dateText(record.startedAt)].flat().join(' · '),
-    ],
+    brand: ['report', headerText(record, record.scenario.name)],
     styles: stylesOf(record, sources),
     ...inViews(views),
     footer:

@@ -67,7 +67,7 @@ function withoutClass(text: string): string {
 function textOf(lines: Lines): { readonly text: string; readonly to: number } {
   const first = lines(0) as string
   const { 0: opening, index } = OPENING.exec(first) as RegExpExecArray
-  // A dying VM also writes to stderr, so a part of that text may stand before the first line's prefix.
+  // Text from stderr may stand before the time and level of the first line. The second line shows where those begin.
   const start = first.indexOf((lines(1) ?? '').slice(0, PREFIX_LEAST))
   const prefix = first.slice(start < index - PREFIX_LEAST ? Math.max(0, start) : 0, index).trimEnd()
   const isRepeated = prefix !== '' && lines(1)?.startsWith(prefix) === true

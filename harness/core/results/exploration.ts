@@ -75,7 +75,7 @@ const occurrenceSchema = v.object({
   isOfObservation: v.exactOptional(v.literal(true)),
   /** The bugs of the system's list that have this symptom. */
   bugs: texts,
-  /** If present, a try of a follow-up showed it. This is the try's folder, relative to the draw's. */
+  /** If the finding came while another one was repeated or shrunk, this is the folder of that try, relative to the draw's folder. */
   ofTry: v.exactOptional(v.string()),
   followUp: v.exactOptional(followUpSchema),
 })
@@ -166,7 +166,7 @@ export function drawsIn({ concluded, inconclusive }: ExplorationResult): number 
   return inconclusive.reduce((sum, { seeds }) => sum + seeds.length, concluded)
 }
 
-/** Returns the folder of the run that showed the finding, given that of its draw. */
+/** Returns the folder of the run that showed the finding: the draw's own folder, or the folder of a try below it. */
 export function shownIn(drawFolder: string, { ofTry }: Occurrence): string {
   return ofTry === undefined ? drawFolder : `${drawFolder}/${ofTry}`
 }
@@ -176,7 +176,7 @@ export function folderOf({ example: { folder }, followUp }: ExplorationFinding):
   return folder !== undefined && followUp?.smallest ? `${folder}/${followUp.smallest.folder}` : folder
 }
 
-/** A finding under promised conditions is worth more than the same one under others, so the two have different labels. */
+/** Returns the finding's name, with a mark if it broke no promise. A later run that does break one then counts as new. */
 export function labelOf({ name, unspecified }: Occurrence): string {
   return unspecified === undefined ? name : `${name}, unspecified`
 }

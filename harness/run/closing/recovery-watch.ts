@@ -52,7 +52,7 @@ export class RecoveryWatch {
     const rules = { functions: this.#workload.schema }
     const isServed = this.#workload.closing?.isServed?.[f]
     const of = outageKindOf(op, rules) ?? (isServed && 'read')
-    // A short beginning may have no such transaction, and their share would then seem to rise.
+    // A transaction that is aborted on purpose is no failure. If none came before the first fault, failures would seem to rise.
     if (of === undefined || isMeantToAbort(op.value)) return
     const kind = this.#kinds[of].get(f) ?? new RequestKind(f, of)
     this.#kinds[of].set(f, kind)

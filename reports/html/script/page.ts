@@ -11,11 +11,11 @@ import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { expectedRows } from '../../crash-sentences.ts'
 import { notCheckedRows } from '../../doubt-sentences.ts'
 import { excusedRows } from '../../exit-sentences.ts'
-import { asSentence, counted, dateText, seconds, value } from '../../format.ts'
+import { asSentence, counted, seconds, value } from '../../format.ts'
 import { guessText } from '../../guarantee-cases.ts'
 import type { StepLines } from '../../log-window.ts'
 import type { PlanSource } from '../../plan-sources.ts'
-import { testFacts, VERDICT_SYMBOL } from '../../run-sentences.ts'
+import { headerText, testFacts, VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { membersOf, withNodeNames } from '../../script-roles.ts'
 import { clipped, LONGEST_SENTENCE } from '../../visible.ts'
 import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
@@ -72,10 +72,7 @@ export function scriptReport(
     sources.length > 0 && card('source', 'The script and the times of its steps', sourceTables(record, sources))
   return htmlDocument({
     title: `${VERDICT_SYMBOL[record.verdict]} ${outcomeWord(record)} · ${[...testFacts(record), scriptTitle(record)].join(' · ')}`,
-    brand: [
-      'scenario',
-      [record.test?.name ? [] : record.plan.scenario, testFacts(record), dateText(record.startedAt)].flat().join(' · '),
-    ],
+    brand: ['scenario', headerText(record, record.plan.scenario)],
     styles: [
       STYLE,
       RAFT_STYLE,
