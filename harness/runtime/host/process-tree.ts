@@ -145,10 +145,17 @@ function signalAll(find: () => readonly Process[], signal: (pid: number) => void
 export function connectionsOf(leader: number): number | undefined {
   if (!existsSync('/proc/net/tcp')) return undefined
   const files = new Set(treeOf(leader).flatMap(({ pid }) => globSync(`/proc/${pid}/fd/*`).map(targetOf)))
+  // The kernel writes its tables page by page. If other sockets come or go meanwhile, it may repeat a row or skip one.
+  const established = new Set([...establishedSockets(), ...establishedSockets()])
+  return established.intersection(files).size
+}
+
+/** Returns the sockets under the names that their open files have. */
+function establishedSockets(): readonly string[] {
   const rows = globSync('/proc/net/tcp{,6}').flatMap((table) => readFileSync(table, 'utf8').split('\n'))
   return rows
     .map((row) => row.trim().split(/ +/))
-    .filter(({ 3: state, 9: inode }) => state === '01' && files.has(`socket:[${inode}]`)).length
+    .flatMap(({ 3: state, 9: inode }) => (state === '01' ? `socket:[${inode}]` : []))
 }
 
 function targetOf(link: string): string {

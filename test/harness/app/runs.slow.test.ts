@@ -109,6 +109,7 @@ describe.concurrent('the test of a service', { timeout: 120_000 }, () => {
         [port, '', besideCache].map((ports) => tested(`file ${rows} ${ports}`, { ...options, recoveryTime: '8s' })),
       )
       expect(records[2].app.steps[0].why).toContain('no relayed request had the id of an input')
+      expect(records[1].app.steps[0].why).toBeUndefined()
       expect(records.map(({ verdict, app }) => `${verdict}, ${app.steps[0].outcome}`)).toEqual([
         'unknown, not-reached',
         'valid, nothing-to-hold',
