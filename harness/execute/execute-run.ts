@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { withService } from '../app/with-service.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { UsageError } from '../core/errors.ts'
 import { repeatCommand } from '../core/replay-command.ts'
@@ -24,6 +25,7 @@ import {
 } from '../run/run-scenario.ts'
 import { RunStore } from '../run/store/store.ts'
 import { awaitFirstHolder, withHolders } from '../runtime/holders/with-holders.ts'
+import { overloadText } from '../runtime/host/busy-share.ts'
 import { runPrefix } from '../runtime/start.ts'
 import { leaderFactsIn, type Rehearsed, rehearsePlans } from '../scenario/check-plans.ts'
 import { drawnFamilies } from '../scenario/check-scenario.ts'
@@ -49,7 +51,7 @@ import { keepingLogs } from './keeping-logs.ts'
 import { sayOnce } from './known-bugs.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import { type Observer, sharingOf } from './observer.ts'
-import { prepareCluster } from './prepare-cluster.ts'
+import { type ClusterNeeds, prepareCluster } from './prepare-cluster.ts'
 import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
 import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
 import type { Simulation } from './trace-run.ts'
@@ -115,9 +117,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const workload = workloadFor(retiring(given.workload, retirementOf(given, families)), system)
   const diskBudget = new DiskBudget({ ...given, workload }, out)
   for (const line of [...longRunWarnings(given, families), ...diskBudget.forecast()]) sayOnce(progress, line)
-  const ports = portsNeeded({ families, plans: rehearsed })
-  const wantsBriefLogs = !ports.includes('lines') && allowsBriefLogs(given.scenario.timeMs, rehearsed.triggers)
-  const needs = { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
+  const needs = needsOf({ ...given, workload }, families, rehearsed)
   const servers = await prepareCluster(system, given.scenario, needs, progress)
   const prepared = { ...given, workload, scenario: servers.spec }
   const faults = chooseFaults(prepared, rehearsed, servers.refusals)
@@ -129,6 +129,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   let simulation: Simulation | undefined
   let cluster: AsyncCluster | undefined
   let driven: DrivenRun
+  let overload: string | undefined
   let unsaved: readonly string[]
   try {
     if (system.runtime === 'sim') {
@@ -149,6 +150,7 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
         run.scenario.app === undefined ? { cluster, run } : await withService(cluster, system, run, progress.onWait)
       cluster = given.skipsSlowEvidence ? withoutSlowEvidence(tested.cluster) : tested.cluster
       driven = await runOnServers(tested.run, sparingDisk(cluster, run, diskBudget), clients)
+      overload = overloadText()
     }
   } finally {
     unsaved = await tearDown(run, cluster)
@@ -163,8 +165,19 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 4. Make the record.
   const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const added = { ...testOf(progress), versions, ...(warnings.length > 0 && { warnings }), ...progress.timings() }
+  const troubles = { ...(warnings.length > 0 && { warnings }), ...(overload && { overload }) }
+  const added = { ...testOf(progress), versions, ...troubles, ...progress.timings() }
   return withQuotedLogs({ record: makeRecord({ ...findings, ...added }, history), history, directory })
+}
+
+function needsOf(
+  { scenario, workload }: PreparedRun,
+  families: readonly FaultFamily[],
+  plans: Rehearsed,
+): ClusterNeeds {
+  const ports = portsNeeded({ families, plans })
+  const wantsBriefLogs = !ports.includes('lines') && allowsBriefLogs(scenario.timeMs, plans.triggers)
+  return { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
 }
 
 type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>

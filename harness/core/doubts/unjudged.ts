@@ -38,7 +38,7 @@ export const OPEN_CHECKS = {
 
 export const INTERFERENCE = {
   'busy-machine': {
-    meaning: "Ordeal's own process stood still, which may have caused what it measured.",
+    meaning: "Ordeal's own process stood still or its machine was overloaded, which may have caused what it measured.",
     remedy: 'Run it again on a less busy machine.',
   },
   'out-of-room': {

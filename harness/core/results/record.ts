@@ -146,6 +146,8 @@ export type RunRecord = {
   readonly crashes?: Crashes
   /** How the closing phase went. It is absent in tests with `cluster()`, and in the records of earlier releases. */
   readonly closing?: ClosingRecord
+  /** A clause that gives the machine's load, if it was overloaded at the end of a real run. */
+  readonly overload?: string
   /** Sentences on what ordeal could not observe at the end of the run. They do not change the verdict. */
   readonly notChecked?: readonly string[]
   /** What power losses dropped, and which servers exited or stayed down. Only runs that used the disks of containers have it. */
@@ -225,6 +227,7 @@ export const CIRCUMSTANCES = [
   'exits',
   'crashes',
   'closing',
+  'overload',
   'notChecked',
   'disks',
   'zeroAt',

@@ -1,5 +1,16 @@
 /** Measures how busy this machine's processors are. */
-import { availableParallelism, cpus } from 'node:os'
+import { availableParallelism, cpus, loadavg } from 'node:os'
+
+/** With this many threads waiting for each processor, a healthy server or client may miss every deadline. */
+const OVERLOAD_PER_PROCESSOR = 5
+
+/** Returns a clause that gives the load of the last minute, if that overloaded the machine. */
+export function overloadText(): string | undefined {
+  const [load = 0] = loadavg()
+  const processors = cpus().length
+  if (processors === 0 || load < OVERLOAD_PER_PROCESSOR * processors) return undefined
+  return `its load was ${Math.round(load)} on ${processors === 1 ? 'one processor' : `${processors} processors`}`
+}
 
 /** Returns a function that gives the share of the processors' time, from 0 to 1, that was in use since this call. */
 export function watchBusyShare(): () => number {

@@ -3,7 +3,6 @@ import { globSync, lstatSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { listed } from '../../../reports/format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
-import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope } from '../../core/results/exploration.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -28,7 +27,7 @@ import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.
 import { type Followed, FollowUpOfFinding } from './follow-up.ts'
 import { ExplorationGuide } from './guide.ts'
 import { type Judging, judgedDraw } from './judged-draw.ts'
-import { occurrencesIn } from './occurrences.ts'
+import { occurrencesIn, openDoubtOf } from './occurrences.ts'
 import { eventsIn } from './seen-events.ts'
 
 /** Each exploration learns for itself what the machine lacks, so none shares its preparation with another. */
@@ -112,7 +111,7 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
 function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
   const { record, directory } = finished
   const findings = occurrencesIn(finished, preparer.system)
-  const doubt = doubtsOf(record).find((each) => !isFinding(each))
+  const doubt = openDoubtOf(record)
   const confirmed = record.faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   return {
     test,

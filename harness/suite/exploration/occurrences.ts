@@ -11,7 +11,7 @@ import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
-import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
+import { because, type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { INTERFERENCE } from '../../core/doubts/unjudged.ts'
 import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
@@ -99,10 +99,28 @@ function anomaliesOf({ record, history }: Judged): readonly Symptom[] {
   })
 }
 
-/** If ordeal itself was in trouble, a system that seemed slow or silent proves nothing. */
+/** Returns the first thing that the run left undecided. */
+export function openDoubtOf(record: RunRecord): Doubt | undefined {
+  const excused = signsOfFailure(record).find((sign) => mayComeFromOverload(sign, record))
+  if (excused === undefined) return doubtsOf(record).find((each) => !isFinding(each))
+  return because(
+    'busy-machine',
+    `the machine was overloaded (${record.overload}), which may be why ${excused.sentence}`,
+  )
+}
+
+/** If ordeal or its machine was in trouble, a system that seemed slow or silent proves nothing. */
 function failuresOf(record: RunRecord): readonly Doubt[] {
+  if (doubtsOf(record).some(({ code }) => code in INTERFERENCE)) return []
+  return signsOfFailure(record).filter((sign) => !mayComeFromOverload(sign, record))
+}
+
+function mayComeFromOverload({ code }: Doubt, { overload }: RunRecord): boolean {
+  return overload !== undefined && code !== EXIT
+}
+
+function signsOfFailure(record: RunRecord): readonly Doubt[] {
   const doubts = doubtsOf(record)
-  if (doubts.some(({ code }) => code in INTERFERENCE)) return []
   const failures = doubts.filter((doubt) => isFinding(doubt) && doubt.name === undefined)
   // A sweep restarts a cluster that stands still, so that it may well work at the end.
   const isStuck = failures.length === 0 && record.logPoints?.ended === 'stuck' && record.faults.length > 0

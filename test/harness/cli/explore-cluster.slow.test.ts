@@ -21,6 +21,10 @@ const EAGER_GUIDE = `import { ExplorationGuide } from '${join(import.meta.dirnam
 const { note } = ExplorationGuide.prototype
 ExplorationGuide.prototype.note = function (entry) { note.call(this, entry.draw?.followedUp ? entry : { ...entry, seconds: 2400 }) }
 ExplorationGuide.prototype.avoids = () => false`
+const OVERLOADED = `import { syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
+os.loadavg = () => [9000, 0, 0]
+syncBuiltinESMExports()`
 const DEFINITION = `import { commandClient, defineSystem } from 'ordeal'
 export default defineSystem({
   name: 'store', local: true, nodes: { min: 1, max: 1 }, functions: ['read', 'write'],
@@ -85,6 +89,15 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     expect(read(`runs/explore-store/${ofTry.example.folder}/report.html`)).toContain(ofTry.name)
     expect(stdout).toContain('It came in a try')
     expect(read('runs/explore-store/index.html')).toMatch(/ordeal run \S+ --trust-plugins/)
+  })
+
+  it('notes an overloaded machine in the record of a draw', async () => {
+    const { cwd, read } = project()
+    writeFileSync(join(cwd, 'overloaded.mjs'), OVERLOADED)
+    const env = { ...process.env, NODE_OPTIONS: `--conditions=ordeal-source --import=${join(cwd, 'overloaded.mjs')}` }
+    await ordeal([...EXPLORE, '--seeds=1'], { cwd, env })
+    const [record] = globSync('runs/explore-store/shard*/*/2*/record.json', { cwd })
+    expect(JSON.parse(read(record)).overload).toMatch(/^its load was 9000 on /)
   })
 
   it('is one cell of a suite, and passes with a known finding', async () => {
