@@ -8,11 +8,12 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { UsageError } from '../core/errors.ts'
 import { repeatCommand } from '../core/replay-command.ts'
+import { findingsOfRun, overloadWarnings } from '../core/results/finding.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
-import { makeRecord } from '../run/judge/judge.ts'
+import { type Findings, makeRecord } from '../run/judge/judge.ts'
 import { portsNeeded } from '../run/ports-needed.ts'
 import {
   type BegunRun,
@@ -163,11 +164,20 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   const findings = withRecheck(withBlame(explained, history, given.workload), history, given.workload)
 
   // 4. Make the record.
-  const warnings = [...(findings.warnings ?? []), ...knownBugs, ...overdueWarnings(findings.steps)]
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const troubles = { ...(warnings.length > 0 && { warnings }), ...(overload && { overload }) }
-  const added = { ...testOf(progress), versions, ...troubles, ...progress.timings() }
-  return withQuotedLogs({ record: makeRecord({ ...findings, ...added }, history), history, directory })
+  const added = { ...testOf(progress), versions, ...(overload && { overload }), ...progress.timings() }
+  const record = makeRecord(withWarnings({ ...findings, ...added }, knownBugs), history)
+  return withQuotedLogs({ record, history, directory })
+}
+
+function withWarnings(findings: Findings, ofKnownBugs: readonly string[]): Findings {
+  const warnings = [
+    ...(findings.warnings ?? []),
+    ...ofKnownBugs,
+    ...overdueWarnings(findings.steps),
+    ...overloadWarnings(findings, findingsOfRun(findings)),
+  ]
+  return warnings.length === 0 ? findings : { ...findings, warnings }
 }
 
 function needsOf(

@@ -6,6 +6,7 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
+import { findingsOfRun, overloadWarnings } from '../../harness/core/results/finding.ts'
 import { idleCutWarnings } from '../../harness/core/results/idle-cuts.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
@@ -113,7 +114,10 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     ...clients,
     ...(
       (record.app && record.warnings) ??
-      idleCutWarnings(record.faults).concat(record.closing?.warning ?? [])
+      idleCutWarnings(record.faults).concat(
+        record.closing?.warning ?? [],
+        overloadWarnings(record, findingsOfRun(record)),
+      )
     ).flatMap((text) => rows('warning', text, paint)),
     ...riskRows(record, diagnosis?.next, paint),
     ...shortLines(untriedRows(record), 0, paint),

@@ -44,6 +44,7 @@ export type FailedRun = {
   readonly directory: string
   readonly isSimulated: boolean
   readonly finding: RunFinding
+  readonly wasOverloaded: boolean
   readonly timeline: Timeline
   readonly period: FindingPeriod
   readonly planOf: (timeline: Timeline) => FaultPlan
@@ -87,6 +88,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     directory: realpathSync(folder), // The link `latest` will soon point to the shrunk run.
     isSimulated,
     finding,
+    wasOverloaded: record.overload !== undefined,
     timeline: { ...flat, settings: givenSettings(stored), ...ofAssertion },
     period,
     planOf,

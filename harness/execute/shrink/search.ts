@@ -19,8 +19,9 @@ import { guesses, untilFinding } from './suspects.ts'
 import { compareSize, type Timeline } from './timeline.ts'
 
 /**
- * Besides a hit (true) and a miss (false), a try may be an `incomplete` miss, in which a step could not happen as planned. A timeline is
- * `impossible` if it cannot run at all, as may happen without a setting. That says nothing about the finding.
+ * Besides a hit (true) and a miss (false), a try may be an `incomplete` miss, in which a step could not happen as planned, or which
+ * an overloaded machine spoilt. A timeline is `impossible` if it cannot run at all, as may happen without a setting. That says nothing
+ * about the finding.
  */
 export type TryOutcome = boolean | 'incomplete' | 'impossible'
 

@@ -5,7 +5,7 @@ import { planSizeText } from '../../../reports/text/shrink.ts'
 import { TIMER_MAX_MS } from '../../core/duration.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { planText } from '../../core/plan/write.ts'
-import { showsFinding } from '../../core/results/finding.ts'
+import { mayComeFromOverload, showsFinding } from '../../core/results/finding.ts'
 import { executeRun } from '../execute-run.ts'
 import type { FinishedRun } from '../finished-run.ts'
 import { type Observer, prefixed } from '../observer.ts'
@@ -105,9 +105,12 @@ export class ShrinkTries {
     this.count += 1
     this.#started.add(timeline.settings.join())
     this.#overheadsMs.push(performance.now() - beganMs - (record.stopped?.timeNs ?? timeline.timeNs) / 1e6)
-    const isHit = showsFinding(record, this.#failed.finding)
+    const { finding, wasOverloaded } = this.#failed
+    const isShown = showsFinding(record, finding)
+    // If the overload is new, it may have taken the place of a fault that the finding needs.
+    const isHit = isShown && (wasOverloaded || !mayComeFromOverload(record, finding))
     if (isHit && this.exampleOf(timeline) === undefined) this.#examples.set(this.keyOf(timeline), { record, directory })
     else rmSync(directory, { recursive: true, force: true })
-    return isHit || (isPlanInDoubt(record) && 'incomplete')
+    return isHit || ((isShown || isPlanInDoubt(record)) && 'incomplete')
   }
 }

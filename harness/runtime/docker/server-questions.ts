@@ -44,7 +44,7 @@ export async function awaitStart(
   }
 }
 
-/** Lets a wait for the cluster's recovery last while a starting server's log shows progress, and end as soon as a server has crashed. */
+/** Lets a wait for the cluster's recovery last while the log of a server that is not ready shows progress, and end once a server has crashed. */
 export function withSignsOfRecovery(
   cluster: AsyncCluster,
   system: Pick<ContainerSystem, 'ready'>,

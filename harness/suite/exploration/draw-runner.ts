@@ -3,8 +3,11 @@ import { globSync, lstatSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { listed } from '../../../reports/format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
+import { because, type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
-import type { DrawnTest, DrawRecord, ExplorationScope } from '../../core/results/exploration.ts'
+import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
+import { mayComeFromOverload } from '../../core/results/finding.ts'
+import type { RunRecord } from '../../core/results/record.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
@@ -26,8 +29,8 @@ import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
 import { type Followed, FollowUpOfFinding } from './follow-up.ts'
 import { ExplorationGuide } from './guide.ts'
-import { type Judging, judgedDraw } from './judged-draw.ts'
-import { occurrencesIn, openDoubtOf } from './occurrences.ts'
+import { failsExploration, type Judging, judgedDraw } from './judged-draw.ts'
+import { occurrencesIn } from './occurrences.ts'
 import { eventsIn } from './seen-events.ts'
 
 /** Each exploration learns for itself what the machine lacks, so none shares its preparation with another. */
@@ -111,7 +114,7 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
 function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
   const { record, directory } = finished
   const findings = occurrencesIn(finished, preparer.system)
-  const doubt = openDoubtOf(record)
+  const doubt = doubtsOf(record).find((each) => !isFinding(each)) ?? doubtOfOverload(record, findings)
   const confirmed = record.faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   return {
     test,
@@ -124,6 +127,12 @@ function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }
     findings,
     ...(doubt && { doubt: { code: doubt.code, sentence: clipped(doubt.sentence, LONGEST_SENTENCE) } }),
   }
+}
+
+/** The finding is listed apart and fails nothing, but it may be real, so its draw does not pass either. */
+function doubtOfOverload(record: RunRecord, findings: readonly Occurrence[]): Doubt | undefined {
+  if (!findings.some((each) => mayComeFromOverload(record, each))) return undefined
+  return because('busy-machine', `the system did not come back in time on an overloaded machine (${record.overload})`)
 }
 
 async function runFollowUp(
@@ -142,7 +151,8 @@ async function runFollowUp(
     return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, judging), folder }
   }
   const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
-  const followUp = new FollowUpOfFinding(finding, { folder, system, found, onProgress })
+  const fails = (each: Occurrence): boolean => failsExploration(each, judging)
+  const followUp = new FollowUpOfFinding(finding, { folder, system, found, fails, onProgress })
   // The tries are no runs of the suite, so nobody needs to hear of their folders.
   return runWith(await followUp.run(budgetMs, { ...observer, onBegun() {} }))
 }

@@ -32,6 +32,7 @@ type FollowedDraw = {
   readonly system: System
   /** The labels of the findings that the exploration has already. */
   readonly found: readonly string[]
+  readonly fails: (finding: Occurrence) => boolean
   readonly onProgress: (soFar: Followed) => void
 }
 
@@ -101,9 +102,12 @@ export class FollowUpOfFinding {
     const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
     const shown = occurrencesIn(tried, this.#draw.system)
     // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
-    const mayBeSymptom =
-      this.#finding.kind === 'anomaly' || shown.some((each) => each.kind === 'anomaly' && isOld(each))
-    return shown.filter((each) => !isOld(each) && !(each.kind === 'anomaly' && mayBeSymptom))
+    const old = [this.#finding, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
+    const { fails } = this.#draw
+    // An anomaly that fails the exploration must not vanish behind one that is tolerated.
+    const mayBeSymptom = (each: Occurrence): boolean =>
+      each.kind === 'anomaly' && old.some((earlier) => fails(earlier) || !fails(each))
+    return shown.filter((each) => !isOld(each) && !mayBeSymptom(each))
   }
 
   /** The small run describes the finding from now on. */

@@ -1,11 +1,21 @@
 /** Gives a draw the status, the names and the failure by which `known`, baselines and the reports of a suite treat any run. */
 import { capitalized } from '../../../reports/format.ts'
 import { failureOfFinding } from '../../../reports/suite/rows.ts'
-import { counts, type DrawRecord, type ExplorationScope, knownAs } from '../../core/results/exploration.ts'
+import {
+  counts,
+  type DrawRecord,
+  type ExplorationScope,
+  knownAs,
+  type Occurrence,
+} from '../../core/results/exploration.ts'
 import { isCovered, type JudgedRun, type KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { CellRun } from '../judged-run.ts'
 
 export type Judging = { readonly scope: ExplorationScope; readonly known?: KnownAnomalies | undefined }
+
+export function failsExploration(finding: Occurrence, { scope, known }: Judging): boolean {
+  return counts(finding, scope) && knownAs(finding, known) === undefined
+}
 
 /** A draw whose status is unknown has reached no conclusion. A finding that is tolerated does not make up for an undecided check. */
 export function judgedDraw(
@@ -18,7 +28,7 @@ export function judgedDraw(
   const found = counting.map((each) =>
     isCovered(each.name, Object.keys(known)) ? each.name : (knownAs(each, known) ?? each.name),
   )
-  const unlisted = counting.find((each) => knownAs(each, known) === undefined)
+  const unlisted = draw.findings.find((each) => failsExploration(each, { scope, known }))
   const headline = (unlisted ?? draw.findings[0])?.headline
   const run = {
     seed,

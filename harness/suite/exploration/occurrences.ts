@@ -11,12 +11,13 @@ import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
-import { because, type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
+import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { INTERFERENCE } from '../../core/doubts/unjudged.ts'
 import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
 import { rankedIn } from '../../core/results/expectation.ts'
 import type { Occurrence } from '../../core/results/exploration.ts'
+import { overloadWarnings } from '../../core/results/finding.ts'
 import { consequencesOfLoss } from '../../core/results/lead-anomaly.ts'
 import { longestFaultMs } from '../../core/results/longest-fault.ts'
 import type { RunRecord } from '../../core/results/record.ts'
@@ -64,7 +65,8 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => {
       const before = faultsBefore(symptom, run)
-      const unspecified = whyUnspecified(symptom, before, record, system)
+      const [overload] = overloadWarnings(record, [symptom])
+      const unspecified = whyUnspecified(symptom, before, record, system) ?? overload
       const evidence = clipped(symptom.evidence, EVIDENCE_LENGTH)
       const bugs = bugsOf(symptom.name, record, system)
       return { ...symptom, evidence, bugs, faultsBefore: before.length, ...(unspecified && { unspecified }) }
@@ -99,28 +101,10 @@ function anomaliesOf({ record, history }: Judged): readonly Symptom[] {
   })
 }
 
-/** Returns the first thing that the run left undecided. */
-export function openDoubtOf(record: RunRecord): Doubt | undefined {
-  const excused = signsOfFailure(record).find((sign) => mayComeFromOverload(sign, record))
-  if (excused === undefined) return doubtsOf(record).find((each) => !isFinding(each))
-  return because(
-    'busy-machine',
-    `the machine was overloaded (${record.overload}), which may be why ${excused.sentence}`,
-  )
-}
-
-/** If ordeal or its machine was in trouble, a system that seemed slow or silent proves nothing. */
+/** If ordeal itself was in trouble, a system that seemed slow or silent proves nothing. */
 function failuresOf(record: RunRecord): readonly Doubt[] {
-  if (doubtsOf(record).some(({ code }) => code in INTERFERENCE)) return []
-  return signsOfFailure(record).filter((sign) => !mayComeFromOverload(sign, record))
-}
-
-function mayComeFromOverload({ code }: Doubt, { overload }: RunRecord): boolean {
-  return overload !== undefined && code !== EXIT
-}
-
-function signsOfFailure(record: RunRecord): readonly Doubt[] {
   const doubts = doubtsOf(record)
+  if (doubts.some(({ code }) => code in INTERFERENCE)) return []
   const failures = doubts.filter((doubt) => isFinding(doubt) && doubt.name === undefined)
   // A sweep restarts a cluster that stands still, so that it may well work at the end.
   const isStuck = failures.length === 0 && record.logPoints?.ended === 'stuck' && record.faults.length > 0

@@ -21,9 +21,12 @@ const EAGER_GUIDE = `import { ExplorationGuide } from '${join(import.meta.dirnam
 const { note } = ExplorationGuide.prototype
 ExplorationGuide.prototype.note = function (entry) { note.call(this, entry.draw?.followedUp ? entry : { ...entry, seconds: 2400 }) }
 ExplorationGuide.prototype.avoids = () => false`
-const OVERLOADED = `import { syncBuiltinESMExports } from 'node:module'
+const BREAKS_AT_RESTART = `import { existsSync } from 'node:fs'
+if (existsSync(process.env.FILE)) process.env.READ_ONLY = 'yes'
+await import('${HERE}/store.mjs')`
+const withLoad = (load) => `import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
-os.loadavg = () => [9000, 0, 0]
+os.loadavg = () => [${load}, 0, 0]
 syncBuiltinESMExports()`
 const DEFINITION = `import { commandClient, defineSystem } from 'ordeal'
 export default defineSystem({
@@ -91,13 +94,23 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     expect(read('runs/explore-store/index.html')).toMatch(/ordeal run \S+ --trust-plugins/)
   })
 
-  it('notes an overloaded machine in the record of a draw', async () => {
+  it.each([
+    [0, 1, '✗ 1 finding'],
+    [9000, 5, 'The machine was overloaded (its load was 9000 on'],
+  ])('at a load of %d, a server that stops taking writes gives the exit code %d', async (load, code, text) => {
     const { cwd, read } = project()
-    writeFileSync(join(cwd, 'overloaded.mjs'), OVERLOADED)
-    const env = { ...process.env, NODE_OPTIONS: `--conditions=ordeal-source --import=${join(cwd, 'overloaded.mjs')}` }
-    await ordeal([...EXPLORE, '--seeds=1'], { cwd, env })
-    const [record] = globSync('runs/explore-store/shard*/*/2*/record.json', { cwd })
-    expect(JSON.parse(read(record)).overload).toMatch(/^its load was 9000 on /)
+    writeFileSync(join(cwd, 'server.mjs'), BREAKS_AT_RESTART)
+    writeFileSync(join(cwd, 'load.mjs'), withLoad(load))
+    writeFileSync(join(cwd, 'plan.yaml'), 'steps: [{ at: 1s, kill: n1, for: 100ms }]')
+    const env = { ...process.env, NODE_OPTIONS: `--conditions=ordeal-source --import=${join(cwd, 'load.mjs')}` }
+    const options = ['--nemesis=plan.yaml', '--time=3s', '--recovery-time=2s', '--seeds=1']
+    const { exitCode, stdout } = await ordeal([...EXPLORE.filter((each) => !/nemesis|time/.test(each)), ...options], {
+      cwd,
+      env,
+    })
+    expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([code, expect.stringContaining(text)])
+    const [page] = globSync('runs/explore-store/shard*/*/2*/report.html', { cwd })
+    expect(read(page).includes('The machine was overloaded')).toBe(load > 0)
   })
 
   it('is one cell of a suite, and passes with a known finding', async () => {

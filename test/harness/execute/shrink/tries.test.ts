@@ -36,6 +36,21 @@ describe('the tries of a search', () => {
     expect(folders.map(existsSync)).toEqual([false, true, false])
   })
 
+  it.each([
+    [false, 'incomplete'],
+    [true, true],
+  ])(
+    'count a silent system on an overloaded machine only if the first run had one too (%s)',
+    async (wasOverloaded, outcome) => {
+      const finding = { kind: 'failure', checker: 'closing', name: 'not-recovered' }
+      const tries = new ShrinkTries({ ...FAILED, finding, wasOverloaded }, '', { budgetMs: HOUR_MS }, {})
+      const results = [{ checker: 'closing', anomalies: [], doubts: [{ code: 'not-recovered' }] }]
+      const record = { results, overload: 'its load was 20 on 2 processors' }
+      vi.mocked(executeRun).mockResolvedValueOnce({ directory: temporaryFolder(), record })
+      expect(await tries.shows(CALM)).toBe(outcome)
+    },
+  )
+
   it('repeat a try whose cluster failed without counting it, and give up after three failures in a row', async () => {
     const tries = new ShrinkTries(FAILED, '', { budgetMs: HOUR_MS }, {})
     vi.mocked(executeRun).mockRejectedValueOnce(NO_START).mockRejectedValueOnce(NO_START)

@@ -7,14 +7,23 @@ import { FollowUpOfFinding } from '../../../../harness/suite/exploration/follow-
 import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
 import { ordeal, temporaryFolder } from '../../../support/ordeal-command.ts'
 
-it('the tries of a loss do not make findings of its other symptoms', async () => {
+async function followUpOfLoss(isLossTolerated) {
   const cwd = temporaryFolder()
   const options = '--set bug=ack-on-leader-write --nemesis kill,partition --time 12s --rate 50 --seed 1'
   await ordeal(['run', ...options.split(' ')], { cwd })
   const folder = realpathSync(join(cwd, 'runs/latest'))
   const { system } = await prepareStoredRun(folder, true, undefined, false)
   const [loss] = occurrencesIn(recorded(openStored(folder)), system)
-  const followUp = new FollowUpOfFinding(loss, { folder, system, found: [loss.name], onProgress() {} })
-  const { followed, others } = await followUp.run(60_000, {})
+  const fails = ({ name }) => name !== loss.name || !isLossTolerated
+  return new FollowUpOfFinding(loss, { folder, system, found: [loss.name], fails, onProgress() {} }).run(60_000, {})
+}
+
+it('the tries of a loss do not make findings of its other symptoms', async () => {
+  const { followed, others } = await followUpOfLoss(false)
   expect([followed.name, followed.followUp.smallest.faults > 0, others]).toEqual(['lost-write', true, []])
+})
+
+it('a tolerated loss does not hide an anomaly that fails the exploration', async () => {
+  const { others } = await followUpOfLoss(true)
+  expect(others).toContainEqual(expect.objectContaining({ kind: 'anomaly', ofTry: expect.any(String) }))
 })

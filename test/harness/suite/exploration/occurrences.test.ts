@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../../../harness/contracts/declared-by.ts'
 import { scenarioFromOptions } from '../../../../harness/scenario/scenario-options.ts'
-import { occurrencesIn, openDoubtOf } from '../../../../harness/suite/exploration/occurrences.ts'
+import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
 import { eventsIn } from '../../../../harness/suite/exploration/seen-events.ts'
 import { etcd } from '../../../../systems/etcd/system.ts'
 import { kafka } from '../../../../systems/kafka/system.ts'
@@ -117,14 +117,12 @@ describe('the findings of one run', () => {
     expect(namesIn(doubting(DOWN, { code: 'busy-machine', sentence: 'ordeal stood still' }))).toEqual([])
   })
 
-  it('include an exit on an overloaded machine, but a silent system is then left open', () => {
-    const overload = 'its load was 20 on 2 processors'
-    expect(namesIn({ ...doubting(EXITED, DOWN), overload })).toEqual([EXITED.code])
-    expect(openDoubtOf({ ...doubting(DOWN), overload })).toEqual({
-      code: 'busy-machine',
-      sentence: 'the machine was overloaded (its load was 20 on 2 processors), which may be why n1 did not come back',
-    })
-    expect([doubting(DOWN), { ...doubting(EXITED), overload }].map(openDoubtOf)).toEqual([undefined, undefined])
+  it('list a silent system apart if the machine was overloaded, but not an exit', () => {
+    const all = found({ ...doubting(EXITED, DOWN), overload: 'its load was 20 on 2 processors' })
+    expect(all.map(({ name, unspecified }) => [name, unspecified])).toEqual([
+      [DOWN.code, expect.stringContaining('The machine was overloaded (its load was 20 on 2 processors)')],
+      [EXITED.code, undefined],
+    ])
   })
 
   it('include a cluster that stood still during a sweep', () => {
