@@ -28,6 +28,11 @@ export interface Membership {
   members(): Promise<readonly Member[]>
   remove(member: Member): Promise<readonly Member[]>
   addLearner(node: string): Promise<readonly Member[]>
+  /**
+   * Rejects while a member does not know the learner. Give this if a new server takes its identity from any peer, since one that lags
+   * could give it the identity of a removed member.
+   */
+  confirmKnown?(learner: Member, members: readonly Member[]): Promise<void>
   /** Makes a learner a voting member. Rejects until the learner has caught up. */
   promote(member: Member): Promise<readonly Member[]>
   /** Resolves with the former leader once the given node leads. Rejects if that node was the leader already. */

@@ -102,6 +102,17 @@ export const knownBugs: readonly KnownBug[] = [
     needs: { functions: ['keep-alive', 'leads'], faults: ['pause'], setup: ({ nodes }) => nodes >= 3 },
   },
   {
+    name: 'etcd-io/etcd#21966',
+    what: 'a member that has just been removed panics at a request for its status',
+    isIn: isBetween('3.5.16', '3.7.6'),
+    crashes: ['crash-failed-to-find-local-id-in-in-membership-raft-cluster-is-local-2e7895'],
+  },
+  {
+    what: 'a member panics if it is removed during a physical compaction',
+    isIn: (version) => version === '3.7.5',
+    crashes: ['crash-nil-pointer-dereference-in-common-in-bucket-root-page-40efd1'],
+  },
+  {
     what: 'a member that loses power just after it has installed a snapshot can lose the writes in that snapshot',
     isIn: isBetween('3.7.3', '3.7.6'),
     anomalies: MISSED_WRITES,

@@ -51,6 +51,8 @@ export const etcd: ContainerSystem = {
   configuration,
   promises,
   knownBugs,
+  // A joining member gives up with a fatal line if it reaches no peer, or only one that lags. It is then started again.
+  logs: { ignore: ['cannot fetch cluster info from peer urls', 'member count is unequal'] },
   outcomes,
   nodes: { min: 1, max: 9 },
   runtime: 'containers',

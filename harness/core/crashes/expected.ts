@@ -40,7 +40,8 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
   [
     'shutdown',
     [
-      /(^|: )(shutdown|killed|normal|reached_max_restart_intensity)($|:)|(is|was|been) (shutting|shut) ?down|shutdown in progress|context canceled/,
+      /(^|: )(shutdown|killed|normal|reached_max_restart_intensity)($|:)|(is|was|been) (shutting|shut) ?down/,
+      /shutdown in progress|server is stopping|context canceled/,
       /(interrupted|cancellation|cancelled|shutdown|rejectedexecution|abort)(exception|error)|keyboardinterrupt|systemexit/,
     ],
   ],

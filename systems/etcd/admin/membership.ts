@@ -1,6 +1,6 @@
 /**
  * Changes etcd's membership and transfers its leadership (etcd.io/docs/latest/op-guide/runtime-configuration). Every
- * call goes to the leader. --strict-reconfig-check stays on, so etcd refuses a change that would leave it without a
+ * change goes to the leader. --strict-reconfig-check stays on, so etcd refuses a change that would leave it without a
  * quorum.
  */
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
@@ -47,6 +47,17 @@ export function membership(layout: ClusterLayout): Membership {
     async addLearner(name) {
       const peerURLs = layout.nodes.filter((node) => node.name === name).map((node) => peerUrl(layout, node))
       return membersIn(await call(await leading(), MEMBER_ADD, { peerURLs, isLearner: true }))
+    },
+    async confirmKnown({ id, node: name }, members) {
+      const peers = layout.nodes.filter((peer) => peer.name !== name && members.some(({ node }) => node === peer.name))
+      await Promise.all(
+        peers.map(async (peer) => {
+          // A member that is down cannot mislead the new server.
+          const own = await call(peer, MEMBER_LIST, { linearizable: false }).catch(() => undefined)
+          if (own?.members.every(({ ID }) => ID !== id))
+            throw refused(`${peer.name} does not know yet that ${name} was added`)
+        }),
+      )
     },
     async transferLeadership(name) {
       const before = await leading()

@@ -14,7 +14,7 @@ export type MemberList = {
   }[]
 }
 
-export const MEMBER_LIST = method<{ linearizable: true }, MemberList>('Cluster', 'MemberList')
+export const MEMBER_LIST = method<{ linearizable: boolean }, MemberList>('Cluster', 'MemberList')
 export const MEMBER_ADD = method<{ peerURLs: string[]; isLearner: true }, MemberList>('Cluster', 'MemberAdd')
 export const MEMBER_REMOVE = method<{ ID: string }, MemberList>('Cluster', 'MemberRemove')
 export const MEMBER_PROMOTE = method<{ ID: string }, MemberList>('Cluster', 'MemberPromote')

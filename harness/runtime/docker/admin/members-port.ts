@@ -147,6 +147,7 @@ export class MembersPort {
     if (this.#servers.isDown(node)) return members
     if (starts > 0 && (await this.#servers.isRunning(node))) return this.#cluster.promote(learner)
     if (starts === STARTS_MAX) return this.#cluster.remove(learner)
+    await this.#cluster.confirmKnown?.(learner, members)
     // Wipe a joining node's data only at its first start, because a member must never lose what it has acknowledged.
     const replacement = { joins: members.map((member) => member.node), keepsData: starts > 0 }
     if (await this.#servers.replace(node, replacement)) this.#learner = { id, starts: starts + 1 }

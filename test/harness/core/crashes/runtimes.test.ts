@@ -201,6 +201,7 @@ describe('a report', () => {
     ['io', crasher('bad generator {error,{premature_eof,"names.dets"}}')],
     ['connection', crasher('no match of right hand side value noconnect')],
     ['connection', crasher('{coordinator_unavailable,{resource,<<"/">>,queue,<<"k0">>}}')],
+    ['shutdown', '{"level":"fatal","msg":"listener failed","error":"server is stopping"}\n'],
     ['shutdown', trace('ERROR stopped\njava.lang.InterruptedException')],
     ['shutdown', 'Traceback (most recent call last):\n  File "a.py", line 1, in <module>\nKeyboardInterrupt\n'],
     ['handled', `${trace('ERROR no\njava.util.concurrent.CompletionException')}Caused by: store.NotLeaderException\n`],

@@ -104,6 +104,19 @@ it('a learner that fails to start is restarted with its data, which is erased on
   )
 })
 
+it('a learner is neither started nor added again while a member does not know it', async () => {
+  let isLagging = true
+  const confirmKnown = async () => isLagging && Promise.reject(new Error('n2 lags'))
+  const { port, log, without } = rig({ confirmKnown })
+  await without('n1')
+  await without()
+  await expect.poll(() => port.settle(10)).toContain('n2 lags')
+  expect(log).toEqual(['remove n1', 'kill n1', 'add n1'])
+  isLagging = false
+  expect(await port.settle(LONG_MS)).toBeUndefined()
+  expect(log.slice(3)).toEqual(['start n1 of 5', 'promote n1'])
+})
+
 it('a change of replicas leaves their servers running, and a node without a replica is still queried', async () => {
   const { port, log, without } = rig({ keepsServers: true })
   await without('n1')
