@@ -108,7 +108,8 @@ export const knownBugs: readonly KnownBug[] = [
     crashes: ['crash-failed-to-find-local-id-in-in-membership-raft-cluster-is-local-2e7895'],
   },
   {
-    what: 'a member panics if it is removed during a physical compaction',
+    name: 'the symptom of etcd-io/etcd#17223',
+    what: 'a removed member panics if it closes its database during a request',
     isIn: (version) => version === '3.7.5',
     crashes: ['crash-nil-pointer-dereference-in-common-in-bucket-root-page-40efd1'],
   },

@@ -5,6 +5,7 @@
  */
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
 import type { ClusterLayout, NodeAddress } from '../../../harness/contracts/container-system.ts'
+import { messageOf } from '../../../harness/core/errors.ts'
 import { peerUrl } from '../container.ts'
 import { leader } from '../status.ts'
 import {
@@ -50,14 +51,14 @@ export function membership(layout: ClusterLayout): Membership {
     },
     async confirmKnown({ id, node: name }, members) {
       const peers = layout.nodes.filter((peer) => peer.name !== name && members.some(({ node }) => node === peer.name))
-      await Promise.all(
-        peers.map(async (peer) => {
-          // A member that is down cannot mislead the new server.
-          const own = await call(peer, MEMBER_LIST, { linearizable: false }).catch(() => undefined)
-          if (own?.members.every(({ ID }) => ID !== id))
-            throw refused(`${peer.name} does not know yet that ${name} was added`)
-        }),
-      )
+      const knows = (peer: NodeAddress): Promise<boolean> =>
+        call(peer, MEMBER_LIST, { linearizable: false }).then(
+          (own) => own.members.some(({ ID }) => ID === id),
+          // Only a member that is down cannot mislead the new server. One that still takes itself for a learner refuses this request.
+          (error: unknown) => messageOf(error).includes('ECONNREFUSED'),
+        )
+      for (const peer of peers)
+        if (!(await knows(peer))) throw refused(`${peer.name} has not confirmed yet that ${name} was added`)
     },
     async transferLeadership(name) {
       const before = await leading()

@@ -10,16 +10,20 @@ const nodes = ['n1', 'n2', 'n3', 'n4'].map((name) => ({ name, address: '127.0.0.
 const LEARNER = { id: 'new', node: 'n3', isLearner: true }
 const MEMBERS = [{ node: 'n1' }, { node: 'n2' }, LEARNER]
 
-/** Each node knows the learner's node under this id. A node without one is down. */
-function confirmWith(ids) {
+/** Each node knows the learner's node under this id. A node without one fails with this error. */
+function confirmWith(ids, error = 'connect ECONNREFUSED') {
   vi.mocked(call).mockImplementation(async ({ name }) =>
-    name in ids ? { members: [{ ID: ids[name] }] } : Promise.reject(new Error('refused')),
+    name in ids ? { members: [{ ID: ids[name] }] } : Promise.reject(new Error(error)),
   )
   return membership({ nodes }).confirmKnown(LEARNER, MEMBERS)
 }
 
 it('a new member may not start while a peer knows it under an earlier id', async () => {
-  await expect(confirmWith({ n1: 'new', n2: 'old' })).rejects.toThrow('n2 does not know yet that n3 was added')
+  await expect(confirmWith({ n1: 'new', n2: 'old' })).rejects.toThrow('n2 has not confirmed yet that n3 was added')
+})
+
+it('a new member may not start while a running peer refuses to list the members', async () => {
+  await expect(confirmWith({ n1: 'new' }, 'rpc not supported for learner')).rejects.toThrow('n2 has not confirmed')
 })
 
 it('a new member waits neither for a peer that is down nor for a removed one', async () => {
