@@ -108,12 +108,6 @@ export const knownBugs: readonly KnownBug[] = [
     crashes: ['crash-failed-to-find-local-id-in-in-membership-raft-cluster-is-local-2e7895'],
   },
   {
-    name: 'the symptom of etcd-io/etcd#17223',
-    what: 'a removed member panics if it closes its database during a request',
-    isIn: (version) => version === '3.7.5',
-    crashes: ['crash-nil-pointer-dereference-in-common-in-bucket-root-page-40efd1'],
-  },
-  {
     what: 'a member that loses power just after it has installed a snapshot can lose the writes in that snapshot',
     isIn: isBetween('3.7.3', '3.7.6'),
     anomalies: MISSED_WRITES,
