@@ -62,7 +62,7 @@ export function mayComeFromOverload(
   return overload !== undefined && kind === 'failure' && name !== 'unexpected-exit'
 }
 
-/** Returns a sentence on the machine's overload, or none if none of these findings can come from that. */
+/** Returns a warning if the machine's overload may have caused one of these findings. */
 export function overloadWarnings(
   run: Pick<RunRecord, 'overload'>,
   findings: readonly Pick<RunFinding, 'kind' | 'name'>[],

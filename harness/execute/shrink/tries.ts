@@ -107,7 +107,7 @@ export class ShrinkTries {
     this.#overheadsMs.push(performance.now() - beganMs - (record.stopped?.timeNs ?? timeline.timeNs) / 1e6)
     const { finding, wasOverloaded } = this.#failed
     const isShown = showsFinding(record, finding)
-    // If the overload is new, it may have taken the place of a fault that the finding needs.
+    // If the machine was overloaded in this try but not in the first run, the load may have caused the finding, and not the faults.
     const isHit = isShown && (wasOverloaded || !mayComeFromOverload(record, finding))
     if (isHit && this.exampleOf(timeline) === undefined) this.#examples.set(this.keyOf(timeline), { record, directory })
     else rmSync(directory, { recursive: true, force: true })

@@ -44,7 +44,10 @@ export async function awaitStart(
   }
 }
 
-/** Lets a wait for the cluster's recovery last while the log of a server that is not ready shows progress, and end once a server has crashed. */
+/**
+ * Gives the wait for recovery two signs. It goes on while a server that is not ready logs new kinds of lines, and it ends once a server
+ * has crashed.
+ */
 export function withSignsOfRecovery(
   cluster: AsyncCluster,
   system: Pick<ContainerSystem, 'ready'>,

@@ -129,7 +129,7 @@ function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }
   }
 }
 
-/** The finding is listed apart and fails nothing, but it may be real, so its draw does not pass either. */
+/** A system that did not come back on an overloaded machine may have a real bug, so its draw has no conclusion and does not pass. */
 function doubtOfOverload(record: RunRecord, findings: readonly Occurrence[]): Doubt | undefined {
   if (!findings.some((each) => mayComeFromOverload(record, each))) return undefined
   return because('busy-machine', `the system did not come back in time on an overloaded machine (${record.overload})`)

@@ -104,7 +104,7 @@ export class FollowUpOfFinding {
     // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
     const old = [this.#finding, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
     const { fails } = this.#draw
-    // An anomaly that fails the exploration must not vanish behind one that is tolerated.
+    // If the old anomaly is known or unspecified, a new one that breaks a promise is kept, or the exploration would wrongly pass.
     const mayBeSymptom = (each: Occurrence): boolean =>
       each.kind === 'anomaly' && old.some((earlier) => fails(earlier) || !fails(each))
     return shown.filter((each) => !isOld(each) && !mayBeSymptom(each))

@@ -54,7 +54,8 @@ export function membership(layout: ClusterLayout): Membership {
       const knows = (peer: NodeAddress): Promise<boolean> =>
         call(peer, MEMBER_LIST, { linearizable: false }).then(
           (own) => own.members.some(({ ID }) => ID === id),
-          // Only a member that is down cannot mislead the new server. One that still takes itself for a learner refuses this request.
+          // A peer that is down cannot give the new server an old list of members. A peer that fails in another way still can, such as
+          // one that has not heard of its own promotion and so refuses this request.
           (error: unknown) => messageOf(error).includes('ECONNREFUSED'),
         )
       for (const peer of peers)
