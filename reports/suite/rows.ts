@@ -24,6 +24,7 @@ import { capitalized, count, counted } from '../format.ts'
 import type { Row } from '../labelled-rows.ts'
 import { totalsText } from '../total-sentences.ts'
 import { clipped } from '../visible.ts'
+import { storedTryText } from './exploration/sentences.ts'
 
 export const STATUS_SYMBOL: Readonly<Record<RunOutcome, string>> = {
   failed: '✗',
@@ -74,11 +75,12 @@ function rowsOfFindings(cell: CellResult, changes: readonly CellChange[]): reado
   const failing = cell.exploration?.findings.filter(({ isFailing }) => isFailing) ?? []
   return failing.map((finding) => {
     const { name, seeds, rows, example } = finding
+    const ofTry = storedTryText(finding)
     const isNew = changes.some((each) => each.change === 'new failure' && each.cell === cell.name && each.kind === name)
     const failure = failureOfFinding(finding, example.command)
     return {
       ...failure,
-      rows,
+      rows: ofTry === undefined ? rows : [...rows, { label: 'note', text: ofTry }],
       cell,
       status: 'failed',
       seeds,

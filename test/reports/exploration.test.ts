@@ -101,6 +101,12 @@ describe('the analysis of an exploration', () => {
       expect(text).toMatch(/lost-write.*crash-panic-abcdef/s)
   })
 
+  it('tells CI which stored run repeats a finding that only a try showed', () => {
+    const result = resultOf([drawEntry(1, [{ ...CRASH, ofTry: 'tries/7' }])])
+    for (const text of [suiteJunit(result), suiteSummary(result), codeQualityReport(result)])
+      expect(text).toMatch(/may not show it\. To repeat that try, give ordeal run its folder, \S+\/tries\/7\./)
+  })
+
   it('has a page of its own beside other cells', () => {
     const journal = journalOf([...ENTRIES, { cell: 1, seed: 1, verdict: 'valid', status: 'passed', seconds: 1 }])
     const result = combine([

@@ -3,7 +3,14 @@ import type { ExplorationFinding, ExplorationResult } from '../../../harness/cor
 import { counted } from '../../format.ts'
 import type { JunitCase } from '../../junit.ts'
 import { seedLabel } from '../rows.ts'
-import { bugsText, followUpText, frequencyText, inconclusiveText, neverReachedSentences, tryText } from './sentences.ts'
+import {
+  bugsText,
+  followUpText,
+  frequencyText,
+  inconclusiveText,
+  neverReachedSentences,
+  storedTryText,
+} from './sentences.ts'
 
 export function explorationCases(exploration: ExplorationResult): readonly JunitCase[] {
   const { concluded, findings, seconds } = exploration
@@ -24,7 +31,7 @@ function caseOf(finding: ExplorationFinding, exploration: ExplorationResult): Ju
     headline,
     `${frequencyText(finding, exploration)} (${seedLabel(seeds)}); ${followUpText(followUp)}`,
     ...rows.map((row) => row.text),
-    tryText(finding),
+    storedTryText(finding),
     unspecified,
     bugsText(finding),
     known && `Known: ${known}`,

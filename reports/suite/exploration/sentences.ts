@@ -8,6 +8,7 @@ import {
   type ExplorationFinding,
   type ExplorationResult,
   type FollowUp,
+  folderOf,
   type RunCounts,
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
@@ -64,6 +65,12 @@ export function tryText({ ofTry }: ExplorationFinding): string | undefined {
     ofTry &&
     'It came in a try that repeated or shrank another finding of its draw, so the test of that draw may not show it.'
   )
+}
+
+/** Reports for CI print the command of the draw, since they do not know where the suite's folder will be. */
+export function storedTryText(finding: ExplorationFinding): string | undefined {
+  const [text, folder] = [tryText(finding), folderOf(finding)]
+  return text && folder ? `${text} To repeat that try, give ordeal run its folder, ${folder}.` : text
 }
 
 export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {
