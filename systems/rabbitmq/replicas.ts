@@ -6,7 +6,9 @@ import { type MemberReport, members, type QueueReport, queues } from './manageme
 import { PROBE } from './probe-queue.ts'
 
 /** The indexes cost one request for each queue. The members of further queues only have to be online. */
-const INDEXED_QUEUES = 32
+const INDEXED_QUEUES = 256
+/** With more requests at once, a healthy broker could miss their deadline. */
+const QUEUES_AT_ONCE = 32
 
 export async function replicas(
   nodes: readonly NodeAddress[],
@@ -20,15 +22,22 @@ export async function replicas(
     return nodes.flatMap(({ name: node }): Replica | [] => {
       const member = erlangName(node)
       if (!names.includes(member)) return []
-      const index = reports.find((report) => report['Node Name'] === member)?.['Last Applied']
-      // `online` only says that the member's node runs. A member that never started there has an empty index.
-      const problem =
-        online.includes(member) && typeof index !== 'string' ? undefined : `its member of ${queue} is offline`
-      return { node, log: `queue ${queue}`, ...(typeof index === 'number' && { appliedIndex: index }), problem }
+      const report = reports.find((each) => each['Node Name'] === member)
+      const index = report?.['Last Applied']
+      const log = `queue ${queue}`
+      // `online` only says that the member's node runs. A member that never started there has an empty index, and a dead one keeps its last.
+      if (!online.includes(member) || typeof index === 'string' || report?.['Raft State'] === 'noproc')
+        return { node, log, problem: `its member of ${queue} is offline` }
+      return { node, log, ...(index !== undefined && { appliedIndex: index }) }
     })
   }
   const replicated = all.filter((queue) => queue.members !== undefined && !queue.name.startsWith(PROBE))
-  return (await Promise.all(replicated.map(ofQueue))).flat()
+  const found: Replica[] = []
+  for (let first = 0; first < replicated.length; first += QUEUES_AT_ONCE) {
+    const batch = replicated.slice(first, first + QUEUES_AT_ONCE).map((queue, i) => ofQueue(queue, first + i))
+    found.push(...(await Promise.all(batch)).flat())
+  }
+  return found
 }
 
 /** Streams and old releases have no report on members, so the broker refuses the request. A timeout says nothing, and is passed on. */

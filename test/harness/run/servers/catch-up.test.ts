@@ -69,6 +69,22 @@ describe('waiting for replicas', () => {
     ])
   })
 
+  it("blames RabbitMQ's dead member, and not its peers, although it still reports an index", async () => {
+    const members = ['rabbit@n1', 'rabbit@n2']
+    const replicas = await rabbitReplicas(NODES, 1, {
+      queues: async () => Array.from({ length: 100 }, (_, i) => ({ name: `k${i}`, members })),
+      members: async (_, queue) => [
+        { 'Node Name': members[0], 'Raft State': 'leader', 'Last Applied': 16 },
+        queue === 'k99'
+          ? { 'Node Name': members[1], 'Raft State': 'noproc', 'Last Applied': 17 }
+          : { 'Node Name': members[1], 'Raft State': 'follower', 'Last Applied': 16 },
+      ],
+    })
+    expect(waited({ replicas: () => ({ replicas }) }).said).toEqual([
+      'n2 did not catch up within 10 s: its member of k99 is offline',
+    ])
+  })
+
   it('blames the broker of Kafka that is out of the ISR, even if it does not know that', async () => {
     const replicas = await kafkaReplicas(NODES, 1, async (asked) => [
       {
