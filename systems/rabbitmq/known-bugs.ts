@@ -23,7 +23,7 @@ export const knownBugs: readonly KnownBug[] = [
     name: 'rabbitmq/ra#649',
     what: 'a replica crashes at each start if its queue was being deleted when its node stopped',
     isIn: (version) => version === '4.0.5',
-    crashes: ['crash-bad-return-from-state-function-in-gen-statem-loop-state-callback-cf0c7d'],
+    crashes: ['crash-bad-return-from-state-function-in-gen-statem-loop-state-callback-23e7c6'],
   },
   {
     what: 'the write-ahead log can crash when a former leader returns',

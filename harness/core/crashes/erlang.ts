@@ -5,7 +5,8 @@ import { anyOf, type CrashReader, type CrashReport, type Lines, linesWhile } fro
 const FULL = /\bcrasher:|CRASH REPORT Process /
 const SUMMARY = /\*\* Reason for termination ==?/
 const WITHOUT_SUPERVISOR = /Error in process <.*with exit value:|init terminating in do_boot"?,|escript: (?=exception)/
-const OPENING = anyOf(FULL, SUMMARY, WITHOUT_SUPERVISOR)
+const FAILED_START = /Exception during startup:/
+const OPENING = anyOf(FULL, SUMMARY, WITHOUT_SUPERVISOR, FAILED_START)
 /** The rest of a full report describes the process, and may mention any error. */
 const AFTER_REASON = / ancestors: /
 
@@ -35,6 +36,8 @@ const NO_SUCH_FUNCTION = /^'(function not exported|module could not be loaded)'$
 /** These errors carry any value at all. */
 const FAILED_MATCHES =
   /^(badmatch|bad_generator|case_clause|try_clause|bad_return_value|bad_return_from_state_function)$/
+/** The stack of these errors has only OTP's own loop, so the value that the callback returned must tell them apart. */
+const BAD_RETURNS = /^bad_return_(value|from_state_function)$/
 /** A reason names its error first. Later atoms belong to a state or a request. */
 const TELLING_ATOMS = 8
 /** A prefix with a time has at least this many characters. */
@@ -42,12 +45,18 @@ const PREFIX_LEAST = 16
 const DEPTH_MAX = 12
 const FUNCTION =
   /(?:function clause matching|undefined function|in function|in operator|in call from|in(?= \S+\/\d+ line )) ([^\s(]+)/g
+const FUNCTION_OF_START = /(?<= )[a-z]\w*:[^\s:]+\/\d+(?=,| |$)/g
 
 export const erlang: CrashReader = {
   opening: OPENING,
   read(lines) {
     const first = lines(0) as string
     const { text, to } = textOf(lines)
+    if (FAILED_START.test(first)) {
+      const frames = (text.match(FUNCTION_OF_START) ?? []).map(plainFunction)
+      const { error } = readReason(withoutClass(text))
+      return frames.length === 0 ? undefined : { error, frames, from: 0, to, form: 'start' }
+    }
     const isFull = FULL.test(first)
     const reason = isFull
       ? /(?:(?:exception|,) (?:error|exit|throw)|with reason): (.*)/.exec(text)?.[1]
@@ -95,7 +104,7 @@ function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reaso
   const apart = framesIn(parseTerm(/\*\* Stacktrace = \*\* (.*)/.exec(text)?.[1] ?? ''))
   const printed = [...text.matchAll(FUNCTION)].map(([, name = '']) => name)
   return {
-    error,
+    error: BAD_RETURNS.test(error) && details.length > 0 ? `${error} (${details[0]})` : error,
     frames: (origin?.frames ?? [...apart, ...printed]).map(plainFunction),
     reason: MISTAKES.test(error) ? undefined : [error, ...details].join(': '),
   }

@@ -49,7 +49,7 @@ const WAITING_MAX = 200
 /** A summary counts only if no full report of the same error follows it. */
 export function* readReports(log: Iterable<StampedLine>): Generator<FoundReport> {
   const waiting: FoundReport[] = []
-  for (const report of withDiskErrors(reportsBy(ALL, log))) {
+  for (const report of withDiskErrors(withStacksOfStarts(reportsBy(ALL, log)))) {
     const summary = report.form === 'full' ? waiting.findIndex(({ error }) => error === report.error) : -1
     if (summary !== -1) waiting.splice(summary, 1)
     if (report.form === 'summary') waiting.push(report)
@@ -57,6 +57,22 @@ export function* readReports(log: Iterable<StampedLine>): Generator<FoundReport>
     if (waiting.length > WAITING_MAX) yield waiting.shift() as FoundReport
   }
   yield* waiting
+}
+
+/** OTP reports every failed start of an application with this one frame, which would give them all one name. */
+const APPLICATION_MASTER = 'application_master:init'
+
+/** The stack that an application has logged is no crash of its own. It only says where the error of OTP's next report came from. */
+function* withStacksOfStarts(reports: Iterable<FoundReport>): Generator<FoundReport> {
+  let start: FoundReport | undefined
+  for (const report of reports) {
+    if (report.form === 'start') start = report
+    else if (start?.error === report.error && report.frames[0] === APPLICATION_MASTER) {
+      const { form: _, ...stack } = start
+      start = undefined
+      yield { ...report, ...stack }
+    } else yield report
+  }
 }
 
 /** A server may log the error of its disk, and in the next line give up with an error of its own. The first is then the reason for both. */

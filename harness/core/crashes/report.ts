@@ -25,8 +25,11 @@ export type CrashReport = {
   /** The offsets of the report's first and last line. */
   readonly from: number
   readonly to: number
-  /** An Erlang process first logs a summary, and then a full report unless those are switched off. */
-  readonly form?: 'summary' | 'full'
+  /**
+   * An Erlang process first logs a summary, and then a full report unless those are switched off. An application that cannot start may log
+   * its stack before either.
+   */
+  readonly form?: 'start' | 'summary' | 'full'
 }
 
 export type CrashReader = {

@@ -37,8 +37,11 @@ const CRASHES = {
   'python-handler': 'AttributeError in <module> of store.py',
   'python-segv': 'Segmentation fault in <module> of store.py',
   'python-thread': 'KeyError in apply of store.py',
+  'rabbitmq-deleted-queue':
+    'bad_return_from_state_function (delete_and_terminate) in gen_statem:loop_state_callback_result',
   'rabbitmq-json': 'function_clause in thoas_encode:value',
   'rabbitmq-proplists': 'function_clause in proplists:get_keys',
+  'rabbitmq-start': 'case_clause in rabbit_khepri:check_cluster_consistency',
   'rabbitmq-wal': 'cannot_extend in ra_range:extend',
   'rust-backtrace': 'called Option::unwrap on a None value in store.rs:4',
   'rust-deep': 'stack overflow',
@@ -67,6 +70,18 @@ describe('the real output of a program', () => {
     const variants = [stamped(text), text.replaceAll('\n', '\r\n'), text.replaceAll(/^.+$/gm, '\u001b[31m$&\u001b[0m')]
     for (const variant of [...variants, around + text + around]) expect(namesIn(variant)).toEqual(namesIn(text))
     expect(described(text + around + text)).toEqual([`${CRASHES[name]} ×2`])
+  })
+
+  it("lends the stack of a failed start only to the application's report of the same error", () => {
+    const [stack, report] = sample('rabbitmq-start').split(/^(?=.*crasher:)/m)
+    expect(described(stack + report.replace('case_clause', 'badmatch'))).toEqual([
+      'badmatch in application_master:init ×1',
+    ])
+    expect(described(`${stack}${crasher('{case_clause,7}')}${report}${report}`)).toEqual([
+      'case_clause in log:append ×1',
+      `${CRASHES['rabbitmq-start']} ×1`,
+      'case_clause in application_master:init ×1',
+    ])
   })
 
   it('can be cut or mixed anywhere without an error', () => {
