@@ -14,7 +14,13 @@ export const EXCUSES = {
 export type Excuse = keyof typeof EXCUSES
 
 /** An exit that no kill, stop or upgrade caused. Without an excuse, it is a finding. */
-export type ExitRecord = { readonly node: string; readonly timeNs: number; readonly excuse?: Excuse }
+export type ExitRecord = {
+  readonly node: string
+  readonly timeNs: number
+  readonly excuse?: Excuse
+  /** The time at which the server was started again, if it was. */
+  readonly restartNs?: number
+}
 
 /** A real server may still be shutting down when its disk or network works again, so a fault explains an exit for this much longer. */
 export const AFTERMATH_NS = 30e9

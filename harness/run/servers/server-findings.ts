@@ -55,8 +55,10 @@ export function serverFindings(
   ]
   return {
     results: doubts.length === 0 ? [] : [undecided(SERVERS, ...doubts)],
-    exits: all.flatMap(({ node, exitNs: timeNs, cause }) =>
-      cause === 'kill' ? [] : { node, timeNs, ...(cause && { excuse: cause }) },
+    exits: all.flatMap(({ node, exitNs: timeNs, nextStartNs: restartNs, cause }) =>
+      cause === 'kill'
+        ? []
+        : { node, timeNs, ...(cause && { excuse: cause }), ...(restartNs !== undefined && { restartNs }) },
     ),
     ...(logged?.crashes && { crashes: logged.crashes }),
     notChecked: [isWatching ? [] : UNWATCHED, caughtUp.notChecked ?? []].flat(),

@@ -175,7 +175,8 @@ describe('the findings on servers', () => {
   it('do not call a dead server stuck', () => {
     expect(doubts(watchAfter('EXIT LATER kill start[UP]'))).toMatchObject([{ code: 'unexpected-exit' }])
     const excused = watchAfter('flip EXIT LATER kill start[UP]').findings(undefined, liveness)
-    expect(excused).toEqual({ results: [], exits: [{ node: 'n1', timeNs: 2e9, excuse: 'data' }], notChecked: [] })
+    const exits = [{ node: 'n1', timeNs: 2e9, excuse: 'data', restartNs: 66e9 }]
+    expect(excused).toEqual({ results: [], exits, notChecked: [] })
   })
 
   it('say if exits could not be seen', () => {

@@ -104,6 +104,12 @@ describe('the findings of one run', () => {
     expect(only.rank).toBeLessThan(found({ crashes: crashAt(14) })[0].rank)
   })
 
+  it('keep a failure apart from a crash during the faults, after which the server was started again', () => {
+    const run = { ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: [{ ...exitsAt(14.2)[0], restartNs: 20 * S }] }
+    const healedAt = (seconds) => namesIn({ ...run, liveness: { healedNs: seconds * S, steps: [] } })
+    expect([healedAt(30), healedAt(10)]).toEqual([[DOWN.code, NAME], [NAME]])
+  })
+
   it.each([
     ['came after the exit', crashAt(20), exitsAt(14)],
     ['came long before the exit', crashAt(1), exitsAt(14)],
