@@ -40,7 +40,7 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
   [
     'shutdown',
     [
-      /(^|: )(shutdown|killed|normal|reached_max_restart_intensity)($|:)|(is|was|been) (shutting|shut) ?down/,
+      /(^|: )(shutdown|killed|normal|notalive|reached_max_restart_intensity)($|:)|(is|was|been) (shutting|shut) ?down/,
       /shutdown in progress|server is stopping|context canceled/,
       /(interrupted|cancellation|cancelled|shutdown|rejectedexecution|abort)(exception|error)|keyboardinterrupt|systemexit/,
     ],
