@@ -22,8 +22,18 @@ export const knownBugs: readonly KnownBug[] = [
   {
     name: 'rabbitmq/ra#649',
     what: 'a replica crashes at each start if its queue was being deleted when its node stopped',
-    isIn: (version) => version === '4.0.5',
+    isIn: (version) => version === '4.0.5' || version === '4.3.6',
     crashes: ['crash-bad-return-from-state-function-in-gen-statem-loop-state-callback-23e7c6'],
+  },
+  {
+    what: 'a former leader can read an uncommitted entry in place of a confirmed message',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-function-clause-in-rabbit-fifo-get-msg-from-cmd-aaf49c'],
+  },
+  {
+    what: 'a node exits during its start if it loses a peer just then',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-case-clause-in-rabbit-khepri-check-cluster-689203'],
   },
   {
     what: 'the write-ahead log can crash when a former leader returns',

@@ -104,7 +104,7 @@ describe('the analysis of an exploration', () => {
   it('tells CI which stored run repeats a finding that only a try showed', () => {
     const result = resultOf([drawEntry(1, [{ ...CRASH, ofTry: 'tries/7' }])])
     for (const text of [suiteJunit(result), suiteSummary(result), codeQualityReport(result)])
-      expect(text).toMatch(/may not show it\. To repeat that try, give ordeal run its folder, \S+\/tries\/7\./)
+      expect(text).toMatch(/may not show it\. To repeat that try, give ordeal run \S+\/tries\/7, /)
   })
 
   it('has a page of its own beside other cells', () => {

@@ -138,7 +138,7 @@ function isPassedOn({ error, frames: [top], first, counts, isOfObservation }: Cr
  * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
  * A crash has a name that tells bugs apart, which they lack.
  */
-function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [], liveness }: RunRecord): readonly Doubt[] {
+function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [], timings }: RunRecord): readonly Doubt[] {
   const { node, timeNs = Number.NaN } = crash.first
   const own = exits.filter((exit) => exit.node === node)
   const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)
@@ -146,9 +146,9 @@ function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [], li
     next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
   const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
   if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
-  // If the server was started again, and did not exit after the faults, whatever is wrong with it may have another cause.
+  // If the server was started again, and did not exit after the main phase, whatever is wrong with it may have another cause.
   const last = later.at(-1) ?? next
-  const stayedDown = last.restartNs === undefined || last.timeNs > (liveness?.healedNs ?? Infinity)
+  const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
   return failures.filter(
     ({ code, sentence }) => (stayedDown || code === EXIT) && sentence.split(/[^\w-]+/).includes(node),
   )

@@ -70,7 +70,9 @@ export function tryText({ ofTry }: ExplorationFinding): string | undefined {
 /** Reports for CI print the command of the draw, since they do not know where the suite's folder will be. */
 export function storedTryText(finding: ExplorationFinding): string | undefined {
   const [text, folder] = [tryText(finding), folderOf(finding)]
-  return text && folder ? `${text} To repeat that try, give ordeal run its folder, ${folder}.` : text
+  return text && folder
+    ? `${text} To repeat that try, give ordeal run ${folder}, which is below the suite's folder.`
+    : text
 }
 
 export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {

@@ -85,6 +85,21 @@ describe('waiting for replicas', () => {
     ])
   })
 
+  it('asks RabbitMQ for the members of 256 queues, and for 32 of them at once', async () => {
+    const asked = { all: 0, open: 0, most: 0 }
+    await rabbitReplicas(NODES, 1, {
+      queues: async () => Array.from({ length: 300 }, (_, i) => ({ name: `k${i}`, members: [] })),
+      async members() {
+        asked.all += 1
+        asked.most = Math.max(asked.most, ++asked.open)
+        await Promise.resolve()
+        asked.open -= 1
+        return []
+      },
+    })
+    expect(asked).toEqual({ all: 256, open: 0, most: 32 })
+  })
+
   it('blames the broker of Kafka that is out of the ISR, even if it does not know that', async () => {
     const replicas = await kafkaReplicas(NODES, 1, async (asked) => [
       {

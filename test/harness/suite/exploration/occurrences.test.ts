@@ -106,7 +106,7 @@ describe('the findings of one run', () => {
 
   it('keep a failure apart from a crash during the faults, after which the server was started again', () => {
     const run = { ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: [{ ...exitsAt(14.2)[0], restartNs: 20 * S }] }
-    const healedAt = (seconds) => namesIn({ ...run, liveness: { healedNs: seconds * S, steps: [] } })
+    const healedAt = (seconds) => namesIn({ ...run, timings: { mainMs: 1000 * seconds } })
     expect([healedAt(30), healedAt(10)]).toEqual([[DOWN.code, NAME], [NAME]])
   })
 
