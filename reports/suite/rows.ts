@@ -24,7 +24,7 @@ import { capitalized, count, counted } from '../format.ts'
 import type { Row } from '../labelled-rows.ts'
 import { totalsText } from '../total-sentences.ts'
 import { clipped } from '../visible.ts'
-import { storedTryText } from './exploration/sentences.ts'
+import { storedTryText } from './try-sentences.ts'
 
 export const STATUS_SYMBOL: Readonly<Record<RunOutcome, string>> = {
   failed: '✗',

@@ -1,15 +1,8 @@
 /** Drafts a bug report in Markdown from one finding. It says what was seen and how to see it again, and names no cause. */
 import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
 import { plain, verbatim } from '../markdown.ts'
-import {
-  bugsText,
-  companionsText,
-  followUpSentences,
-  frequencyText,
-  type ShownFinding,
-  testText,
-  tryText,
-} from './sentences.ts'
+import { tryText } from '../try-sentences.ts'
+import { bugsText, companionsText, followUpSentences, frequencyText, type ShownFinding, testText } from './sentences.ts'
 
 export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
   const { headline, rows, evidence, example, followUp, unspecified } = finding

@@ -8,6 +8,7 @@ import { typedCommand } from '../../trusting-command.ts'
 import { commandBox } from '../failure-card.ts'
 import { seedLabel } from '../rows.ts'
 import { linked } from '../run-table.ts'
+import { tryText } from '../try-sentences.ts'
 import { bugReport } from './bug-report.ts'
 import {
   bugsText,
@@ -17,7 +18,6 @@ import {
   minutesText,
   type ShownFinding,
   testText,
-  tryText,
 } from './sentences.ts'
 
 /** `command` has the words that start ordeal in the user's shell. */

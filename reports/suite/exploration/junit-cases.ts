@@ -3,14 +3,8 @@ import type { ExplorationFinding, ExplorationResult } from '../../../harness/cor
 import { counted } from '../../format.ts'
 import type { JunitCase } from '../../junit.ts'
 import { seedLabel } from '../rows.ts'
-import {
-  bugsText,
-  followUpText,
-  frequencyText,
-  inconclusiveText,
-  neverReachedSentences,
-  storedTryText,
-} from './sentences.ts'
+import { storedTryText } from '../try-sentences.ts'
+import { bugsText, followUpText, frequencyText, inconclusiveText, neverReachedSentences } from './sentences.ts'
 
 export function explorationCases(exploration: ExplorationResult): readonly JunitCase[] {
   const { concluded, findings, seconds } = exploration

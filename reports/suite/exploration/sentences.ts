@@ -8,7 +8,6 @@ import {
   type ExplorationFinding,
   type ExplorationResult,
   type FollowUp,
-  folderOf,
   type RunCounts,
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
@@ -58,21 +57,6 @@ export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo }: D
   const load = `${workload} on ${counted(nodes, 'node')} at up to ${count(rate)} operations a second`
   const upgrade = upgradeTo === undefined ? '' : `, with an upgrade to ${upgradeTo}`
   return `${load}, for ${faults.some(isSweep) ? 'up to ' : ''}${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
-}
-
-export function tryText({ ofTry }: ExplorationFinding): string | undefined {
-  return (
-    ofTry &&
-    'It came in a try that repeated or shrank another finding of its draw, so the test of that draw may not show it.'
-  )
-}
-
-/** Reports for CI print the command of the draw, since they do not know where the suite's folder will be. */
-export function storedTryText(finding: ExplorationFinding): string | undefined {
-  const [text, folder] = [tryText(finding), folderOf(finding)]
-  return text && folder
-    ? `${text} To repeat that try, give ordeal run ${folder}, which is below the suite's folder.`
-    : text
 }
 
 export function frequencyText({ seeds }: ExplorationFinding, exploration: ExplorationResult): string {

@@ -5,6 +5,7 @@ import type { Status } from '../../../harness/core/results/suite-result.ts'
 import { wrapped } from '../../format.ts'
 import { visibleLine } from '../../visible.ts'
 import { STATUS_SYMBOL } from '../rows.ts'
+import { tryText } from '../try-sentences.ts'
 import {
   bugsText,
   companionsText,
@@ -15,7 +16,6 @@ import {
   inconclusiveText,
   neverReachedSentences,
   type ShownFinding,
-  tryText,
   untestedSentences,
 } from './sentences.ts'
 
