@@ -8,7 +8,7 @@ export function tryText({ ofTry }: ExplorationFinding): string | undefined {
   )
 }
 
-/** Reports for CI print the command of the draw, since they do not know where the suite's folder will be. */
+/** JUnit and the other reports for CI print only the command of the seed's own test, so this text adds the folder of the try. */
 export function storedTryText(finding: ExplorationFinding): string | undefined {
   const [text, folder] = [tryText(finding), folderOf(finding)]
   return text && folder

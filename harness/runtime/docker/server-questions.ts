@@ -45,7 +45,7 @@ export async function awaitStart(
 }
 
 /**
- * Gives the wait for recovery two signs. It goes on while a server that is not ready logs new kinds of lines, and it ends once a server
+ * Ordeal waits longer for a cluster to recover while a server that is not ready logs new kinds of lines. It stops waiting once a server
  * has crashed.
  */
 export function withSignsOfRecovery(

@@ -146,7 +146,7 @@ function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [], ti
     next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
   const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
   if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
-  // If the server was started again, and did not exit after the main phase, whatever is wrong with it may have another cause.
+  // If the server ran again after an exit during the faults, the crash need not be the reason for a failure at the end.
   const last = later.at(-1) ?? next
   const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
   return failures.filter(
