@@ -1,6 +1,6 @@
 /** Decides which runs of a suite keep their folders. Shards cannot talk to each other, so each gets a fixed share of the limits. */
 import { withLongestOutage } from '../../reports/suite/run-table.ts'
-import { type DrawRecord, labelOf } from '../core/results/exploration.ts'
+import { type DrawRecord, isNamedBySymptom, labelOf } from '../core/results/exploration.ts'
 import { type JudgedRun, outageNsOf, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import type { JournalEntry, SuiteJournal } from './journal.ts'
 
@@ -26,8 +26,8 @@ export function countRun(seen: OutcomeCounts, run: JudgedRun): void {
   seen.draws = { counts: { ...counts, ...Object.fromEntries(added) }, bytes: bytes + run.draw.bytes }
 }
 
-function labelsOf({ findings, doubt }: DrawRecord): readonly string[] {
-  const found = findings.map(labelOf)
+function labelsOf({ findings, doubt, test }: DrawRecord): readonly string[] {
+  const found = findings.map((each) => (isNamedBySymptom(each) ? `${labelOf(each)}, ${test.workload}` : labelOf(each)))
   return doubt === undefined && found.length > 0 ? found : [...found, `no finding, ${doubt?.code ?? 'valid'}`]
 }
 

@@ -8,7 +8,7 @@ import { suiteJunit } from '../../reports/suite/junit.ts'
 import { suitePage } from '../../reports/suite/page.ts'
 import { suiteSummary } from '../../reports/suite/summary.ts'
 import { suiteText } from '../../reports/suite/text.ts'
-import { drawEntry, finding, journalOf, resultOf, SMALLEST, UNDECIDED } from '../support/explorations.ts'
+import { drawEntry, finding, journalOf, resultOf, SMALLEST, TEST, UNDECIDED } from '../support/explorations.ts'
 import { elements, parseXml } from '../support/well-formed-xml.ts'
 
 const LOSS = finding('lost-write', {
@@ -28,6 +28,17 @@ const RESULT = resultOf(ENTRIES)
 const shownIn = ({ cells }) => groupsOf(cells[0].exploration).counting
 
 describe('the analysis of an exploration', () => {
+  it('says what another workload showed under the same name, on the page and in the terminal', () => {
+    const ofWatch = finding('lost-write', { rows: [{ label: 'what', text: 'The key <k> was lost.' }] })
+    const result = resultOf([drawEntry(1, [LOSS]), drawEntry(2, [ofWatch], { test: { ...TEST, workload: 'watch' } })])
+    expect(suiteText(result, 'out/index.html').replace(/\s+/g, ' ')).toContain(
+      'It also came under the workload watch (seed 2), where its cause may be another.',
+    )
+    expect(analysisPage(result, result.cells[0])).toMatch(
+      /a\/run-2\/[^>]*>Seed 2<\/a>, with watch: The key &lt;k&gt; was lost\./,
+    )
+  })
+
   it('ends the output of the terminal', () => {
     expect(suiteText(RESULT, 'out/index.html')).toBe(`
 ✗ 2 findings in 3 runs of store 1.0

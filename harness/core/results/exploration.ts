@@ -121,6 +121,16 @@ export type ExplorationFinding = Occurrence & {
     readonly seed: number
     readonly folder?: string
   }
+  /** One run of each workload, besides the example's, that showed a finding whose name many bugs may have. */
+  readonly otherWorkloads?: readonly OtherRun[]
+}
+
+export type OtherRun = {
+  readonly workload: string
+  readonly seed: number
+  readonly folder?: string
+  /** The sentence in which that run describes the finding. */
+  readonly what: string
 }
 
 /** The draws that reached no conclusion for one reason, with the words and the folder of one of them. */
@@ -152,6 +162,11 @@ export function counts(
   { failsOnUnspecified }: ExplorationScope,
 ): boolean {
   return !isOfObservation && (unspecified === undefined || failsOnUnspecified === true)
+}
+
+/** A crash is named after its place in the code. Any other finding is named after a symptom, which many bugs may have. */
+export function isNamedBySymptom({ kind }: Occurrence): boolean {
+  return kind !== 'crash'
 }
 
 /** Returns the name under which the user has listed the finding as known, if any. */

@@ -5,9 +5,11 @@ import {
   type ExplorationFinding,
   type ExplorationResult,
   type ExplorationScope,
+  isNamedBySymptom,
   knownAs,
   type Occurrence,
   type OpenDraws,
+  type OtherRun,
   type RunCounts,
   shownIn,
 } from '../../core/results/exploration.ts'
@@ -108,7 +110,8 @@ function findingsOf(
 }
 
 function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownAnomalies): ExplorationFinding {
-  const { finding, run } = seen.toSorted(compareExamples)[0] as Seen
+  const byWorkload = Map.groupBy(seen.toSorted(compareExamples), ({ run }) => run.draw.test.workload)
+  const [{ finding, run }, ...others] = [...byWorkload.values()].map(([best]) => best) as [Seen, ...Seen[]]
   const reason = known[knownAs(finding, known) ?? '']
   const { test, subject, command } = run.draw
   return {
@@ -120,7 +123,13 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
     isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
     ...(reason !== undefined && { known: reason }),
     example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: shownIn(run.folder, finding) }) },
+    ...(others.length > 0 && isNamedBySymptom(finding) && { otherWorkloads: others.map(otherRunOf) }),
   }
+}
+
+function otherRunOf({ finding, run: { draw, seed, folder } }: Seen): OtherRun {
+  const what = finding.rows[0]?.text ?? finding.headline
+  return { workload: draw.test.workload, seed, ...(folder && { folder: shownIn(folder, finding) }), what }
 }
 
 /** The best example breaks a promise, has the smallest plan, has had a follow-up, and still has its files. */

@@ -52,7 +52,7 @@ export function findingCard(
 }
 
 function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content {
-  const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known } = finding
+  const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known, otherWorkloads = [] } = finding
   const { smallest } = followUp ?? {}
   const settings = smallest?.settings ?? example.test.settings
   const often = `${frequencyText(finding, exploration)} (${seedLabel(seeds)}), first after ${minutesText(firstAfterSeconds)} of runs.`
@@ -68,6 +68,10 @@ function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content 
       'Found by',
       html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion} ${tryText(finding)}`,
     ],
+    ...otherWorkloads.map(
+      ({ workload, seed, folder, what }) =>
+        ['Also in', html`${linked(`Seed ${seed}`, folder)}, with ${workload}: ${what}`] as const,
+    ),
     ['Repeated', followUpSentences(followUp)],
     ['Settings', settings.length > 0 && settings.map((each) => html`${tag('setting', each)} `)],
   ]

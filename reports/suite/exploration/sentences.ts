@@ -8,6 +8,7 @@ import {
   type ExplorationFinding,
   type ExplorationResult,
   type FollowUp,
+  isNamedBySymptom,
   type RunCounts,
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
@@ -25,7 +26,7 @@ export function groupsOf(exploration: ExplorationResult): FindingGroups {
     counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified'
   // Symptoms that came several times, and never apart, are shown as one finding. A crash has a name of its own, so it stays apart.
   const keyOf = (each: ExplorationFinding): string =>
-    each.kind === 'crash' || each.seeds.length < 2
+    !isNamedBySymptom(each) || each.seeds.length < 2
       ? each.name
       : [each.seeds, each.isFailing, each.known, groupOf(each)].join()
   const shown = [...Map.groupBy(exploration.findings, keyOf).values()].flatMap(([worst, ...companions]) =>
@@ -92,6 +93,12 @@ export function bugsText({ bugs }: ExplorationFinding): string | undefined {
 export function companionsText({ companions }: ShownFinding): string | undefined {
   const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
   return others.length === 0 ? undefined : `The same runs, and no others, also showed this: ${others.join(' ')}`
+}
+
+export function otherWorkloadsText({ otherWorkloads }: ExplorationFinding): string | undefined {
+  if (otherWorkloads === undefined) return undefined
+  const runs = otherWorkloads.map(({ workload, seed }) => `${workload} (seed ${seed})`)
+  return `It also came under the ${runs.length === 1 ? 'workload' : 'workloads'} ${listed(runs)}, where its cause may be another.`
 }
 
 type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }

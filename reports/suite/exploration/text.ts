@@ -15,6 +15,7 @@ import {
   groupsOf,
   inconclusiveText,
   neverReachedSentences,
+  otherWorkloadsText,
   type ShownFinding,
   untestedSentences,
 } from './sentences.ts'
@@ -58,6 +59,7 @@ function findingLines(
     ...[
       tryText(finding),
       companionsText(finding),
+      otherWorkloadsText(finding),
       unspecified,
       bugsText(finding),
       known && `It is listed as known: ${known}`,

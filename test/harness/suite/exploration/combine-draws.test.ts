@@ -3,7 +3,16 @@ import { withComparison, withOldFailuresPassed, withOldFindingsPassed } from '..
 import { combine } from '../../../../harness/suite/combine.ts'
 import { appendToJournal, beginJournal, readJournals } from '../../../../harness/suite/journal.ts'
 import { countRun, isKept, surplusOf } from '../../../../harness/suite/kept-runs.ts'
-import { drawEntry, finding, journalOf, resultOf, SCOPE, SMALLEST, UNDECIDED } from '../../../support/explorations.ts'
+import {
+  drawEntry,
+  finding,
+  journalOf,
+  resultOf,
+  SCOPE,
+  SMALLEST,
+  TEST,
+  UNDECIDED,
+} from '../../../support/explorations.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const [LOSS, CRASH] = [finding('lost-write', { rank: 0 }), finding('crash-panic-abcdef')]
@@ -16,6 +25,7 @@ const followedUp = (seed, smallest = SMALLEST) =>
     followedUp: LOSS.name,
     seconds: 200,
   })
+const WATCH = { test: { ...TEST, workload: 'watch' } }
 const analysisOf = (result) => result.cells[0].exploration
 
 describe('the status of an exploration', () => {
@@ -75,6 +85,17 @@ describe('the analysis of an exploration', () => {
       { name: CRASH.name, seeds: [0, 1, 4], isFailing: true, firstAfterSeconds: 60 },
       { name: OPEN.name, isFailing: false },
     ])
+  })
+
+  it('has a run of each other workload that showed an anomaly, since another bug may have the same symptom', () => {
+    const ofWatch = { ...LOSS, rows: [{ label: 'what', text: 'A watched key was lost.' }] }
+    const { folder: _, ...thinned } = drawEntry(2, [ofWatch], WATCH)
+    const entries = [drawEntry(0, [LOSS, CRASH]), drawEntry(1, [LOSS]), thinned, drawEntry(3, [ofWatch, CRASH], WATCH)]
+    const [loss, crash] = analysisOf(resultOf(entries)).findings
+    expect(loss.otherWorkloads).toEqual([
+      { workload: 'watch', seed: 3, folder: 'a/run-3', what: 'A watched key was lost.' },
+    ])
+    expect(crash.otherWorkloads).toBeUndefined()
   })
 
   it('counts a finding as soon as one run shows it under promised conditions', () => {
@@ -172,6 +193,11 @@ describe('the folders of an exploration', () => {
     expect(keptSeeds([...crashes, ...valid(5, 6), open(7), open(8), drawEntry(9, [CRASH, LOSS])])).toEqual([
       1, 2, 3, 5, 7, 9,
     ])
+  })
+
+  it('include a run of each further workload that shows an anomaly, but not of each that shows a crash', () => {
+    const first = [1, 2, 3].map((seed) => drawEntry(seed, [LOSS, CRASH]))
+    expect(keptSeeds([...first, drawEntry(4, [CRASH], WATCH), drawEntry(5, [LOSS], WATCH)])).toEqual([1, 2, 3, 5])
   })
 
   it('are only the first of each finding once they are large', () => {
