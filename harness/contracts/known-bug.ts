@@ -14,6 +14,8 @@ export type KnownBug = {
   readonly scenario?: string
   /** The names of the crashes by which the bug shows. `ordeal init` lists them under `known`. */
   readonly crashes?: readonly string[]
+  /** The crashes may be the only sign of lost data, so `ordeal init` does not list them. */
+  readonly losesData?: true
   /** The names of the anomalies by which the bug shows. An exploration names the bug only beside one of these, or one of its crashes. */
   readonly anomalies?: readonly string[]
   /** The conditions under which an ordinary run may hit the bug. If absent, only the bug's directed scenario hits it. */

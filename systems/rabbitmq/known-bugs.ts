@@ -1,7 +1,6 @@
 /**
  * Lists RabbitMQ's known bugs (docs/findings/README.md). The loss of a newly declared queue is not listed, since runs
- * wait until their queues are stored and no version has a fix. Nor is the crash of a replaced message: `ordeal init`
- * accepts every crash of this list, and that one may be the only sign of a lost message.
+ * wait until their queues are stored and no version has a fix.
  */
 import type { KnownBug } from '../../harness/contracts/known-bug.ts'
 import { KILLS } from '../fault-groups.ts'
@@ -25,6 +24,12 @@ export const knownBugs: readonly KnownBug[] = [
     what: 'a replica crashes at each start if its queue was being deleted when its node stopped',
     isIn: (version) => version === '4.0.5' || version === '4.3.6',
     crashes: ['crash-bad-return-from-state-function-in-gen-statem-loop-state-callback-23e7c6'],
+  },
+  {
+    what: 'a former leader delivers an uncommitted entry in place of a confirmed message',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-function-clause-in-rabbit-fifo-get-msg-from-cmd-aaf49c'],
+    losesData: true,
   },
   {
     what: 'a node exits during its start if it loses a peer just then',

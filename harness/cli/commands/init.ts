@@ -106,7 +106,9 @@ function factsOf({ system: name, compose }: FoundSystem): Facts {
 
 /** The user may test any release, so the crashes of all releases are listed. */
 function knownCrashes(bugs: readonly KnownBug[]): string {
-  const lines = bugs.flatMap(({ crashes = [], what }) => crashes.map((name) => `  ${name}: ${JSON.stringify(what)}\n`))
+  const lines = bugs
+    .filter(({ losesData }) => !losesData)
+    .flatMap(({ crashes = [], what }) => crashes.map((name) => `  ${name}: ${JSON.stringify(what)}\n`))
   return lines.length === 0 ? '' : `known:\n${lines.join('')}`
 }
 

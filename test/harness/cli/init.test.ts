@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { dirname } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
+import { knownBugs } from '../../../systems/rabbitmq/known-bugs.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs, tools } from '../../support/prerequisites.ts'
 
@@ -43,6 +44,13 @@ describe('ordeal init', () => {
     await init('--system', 'rabbitmq')
     const known = { 'crash-cannot-extend-in-ra-range-extend-f66dda': expect.stringContaining('write-ahead log') }
     expect(yamlIn('suite.yaml')).toMatchObject({ failOnCrash: true, known })
+  })
+
+  it('does not accept the crash of a known bug that loses data', async () => {
+    const crash = 'crash-function-clause-in-rabbit-fifo-get-msg-from-cmd-aaf49c'
+    await init('--system', 'rabbitmq')
+    expect(knownBugs.flatMap(({ crashes = [] }) => crashes)).toContain(crash)
+    expect(yamlIn('suite.yaml').known).not.toHaveProperty(crash)
   })
 
   it('offers an exploration as the nightly job, if the system is a real one', async () => {
