@@ -26,7 +26,7 @@ export type Drawn = {
 const RATES = [200, 500, 1_000]
 const WINDOWS = [1, 1, 1, 16]
 /** These lengths are multiples of the time that the system needs for a failover. */
-const LENGTHS = { run: [10, 15, 20], sweep: 60, longFault: [3, 5] }
+const LENGTHS = { run: [10, 15, 20], aimed: [20, 30], sweep: 60, longFault: [3, 5] }
 export const SHORTEST_TEST_MS = 30_000
 export const LONGEST_TEST_MS = 300_000
 const SHORTEST_SWEEP_MS = 150_000
@@ -103,8 +103,10 @@ function withFaults(start: Draft, space: SearchSpace, seed: number, random: Rand
   // The user's plan knows its own length, and a sweep ends by itself.
   if (nemesis !== undefined) return scenario.plans === undefined ? (start.with({ time }) ?? start) : start
   const sweepTime = lengthOf(Math.max(SHORTEST_SWEEP_MS, LENGTHS.sweep * paceMs))
+  // One chain of aimed faults can take ten failovers, and a run in which none hits its event has no conclusion.
+  const aimedTime = lengthOf(random.stream('aimed').pick(LENGTHS.aimed) * paceMs)
   for (const plan of PLANS[seed % CYCLE] ?? []) {
-    const planned = withPlan(start, { nemesis: plan, time: isSweep(plan) ? sweepTime : time }, space, random)
+    const planned = withPlan(start, { nemesis: plan, time: isSweep(plan) ? sweepTime : aimedTime }, space, random)
     if (planned !== undefined) return planned
   }
   return withPace(withFamilies(start.with({ time }) ?? start, space, random), paceMs, random)

@@ -68,6 +68,13 @@ describe('the tests that an exploration draws', () => {
     }
   })
 
+  it('give aimed faults the time of twenty failovers or more, since one chain of them can take ten', async () => {
+    const { tests } = await drawn({ system: 'kafka' }, 33)
+    const lengths = tests.filter(({ faults }) => faults[0] === 'aimed').map(({ timeMs }) => timeMs)
+    expect(lengths).toHaveLength(6)
+    expect(Math.min(...lengths)).toBeGreaterThanOrEqual(80_000)
+  })
+
   it('have disk faults and the rules of the disk only with the option, which the analysis otherwise names', async () => {
     const [without, allowed] = [await drawn({ system: 'etcd' }), await drawn({ system: 'etcd', powerLoss: true })]
     expect([
