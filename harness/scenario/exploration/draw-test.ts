@@ -45,7 +45,7 @@ const PLANS: { readonly [turn: number]: readonly string[] } = {
 
 export function drawTest(space: SearchSpace, seed: number): Drawn {
   const random = Random.stream(seed, 'exploration')
-  const sized = withLoad(random.pick(space.starts), space, random.stream('load'))
+  const sized = withLoad(startOf(space, seed), space, random.stream('load'))
   const configured = withSettings(sized, space, random.stream('settings'))
   const draft = withFaults(configured, space, seed, random.stream('faults'))
   const env = assignmentsDrawn(space.variations.variables, random.stream('variables')).filter(
@@ -59,6 +59,12 @@ export function drawTest(space: SearchSpace, seed: number): Drawn {
       : itemsOf(draft.drawn.nemesis)
   const settings = [...(draft.drawn.set ?? []), ...env]
   return { options, test: { workload, nodes, rate, timeMs, faults, settings, ...(upgradeTo && { upgradeTo }) } }
+}
+
+/** An hour may have only a dozen runs, so consecutive seeds take the workloads in rounds. A new order in each round varies their plans. */
+function startOf({ starts }: SearchSpace, seed: number): Draft {
+  const round = Math.floor(seed / starts.length)
+  return Random.stream(round, 'workloads').shuffle(starts)[seed - round * starts.length] as Draft
 }
 
 function withLoad(start: Draft, { sizes }: SearchSpace, random: Random): Draft {

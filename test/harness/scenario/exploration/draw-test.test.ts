@@ -68,6 +68,14 @@ describe('the tests that an exploration draws', () => {
     }
   })
 
+  it('pass through all workloads before they repeat one, each time in another order', async () => {
+    const workloads = ['plain-register', 'plain-set', 'append', 'rw-register', 'plain-queue']
+    const { tests } = await drawn(own({ explore: { workloads } }), 15)
+    const rounds = [0, 5, 10].map((first) => tests.slice(first, first + 5).map(({ workload }) => workload))
+    for (const round of rounds) expect(round.toSorted()).toEqual(workloads.toSorted())
+    expect(new Set(rounds.map(String)).size).toBe(3)
+  })
+
   it('give aimed faults the time of twenty failovers or more, since one chain of them can take ten', async () => {
     const { tests } = await drawn({ system: 'kafka' }, 33)
     const lengths = tests.filter(({ faults }) => faults[0] === 'aimed').map(({ timeMs }) => timeMs)
