@@ -6,7 +6,7 @@
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
-import { INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
+import { FAIL, INFO, NO, OK, rowsWhere, unset } from './log-columns.ts'
 import { firstAtLeastNear } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 import { type OperationTable, ORDERLY, OWNER, type SteppedLog, SUBSCRIBED, type ValuedLog } from './step-log.ts'
@@ -214,6 +214,7 @@ export function processing(
 }
 
 const sender = ({ log, send }: Output) => log.sends.by.get(send)
+const hasFailed = ({ log, send }: Output): boolean => log.sends.state.get(send) === FAIL
 const outputText = ({ log, send }: Output) => `${log.sends.value.get(send)} in log '${log.name}'`
 
 /** Indexes output records by their input record's offset, keeping successful sends apart, and reports inputs processed twice. */
@@ -232,7 +233,9 @@ function outputsOf(input: string, targets: readonly ValuedLog[]) {
         if (tries.get(offset)?.push(output) === undefined) tries.set(offset, [output])
       } else if (first === undefined) done.set(offset, output)
       else if (sender(first) !== sender(output)) {
-        const description = `the record at offset ${offset} has outputs of two operations, ${outputText(first)} and ${outputText(output)}; ${FENCING}`
+        // A failed transaction is rightly repeated, however its offsets are sent.
+        const cause = [first, output].some(hasFailed) ? 'one of them had failed' : FENCING
+        const description = `the record at offset ${offset} has outputs of two operations, ${outputText(first)} and ${outputText(output)}; ${cause}`
         oddities.push({ name: 'processed-twice', description, invocations: [sender(first), sender(output)] })
       }
     })

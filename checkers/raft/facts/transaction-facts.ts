@@ -48,6 +48,10 @@ function producerOf({ request }: LogEntry): { readonly id: string; readonly epoc
   return { id, epoch }
 }
 
+function hasLaterEpoch(entry: LogEntry, than: LogEntry): boolean {
+  return Number(producerOf(entry).epoch) > Number(producerOf(than).epoch)
+}
+
 type Step = readonly [kind: string, first?: unknown, second?: unknown]
 
 function completions(history: History): readonly ClientOp[] {
@@ -114,8 +118,15 @@ export function explainTransaction(
 
 function wrongMarker(record: MarkedRecord, all: readonly MarkedRecord[]): string {
   const { value, log, entry, previous } = record
-  const [asked, got] = isCommitted(record) ? ['aborted', 'a commit'] : ['committed', 'an abort']
+  const [asked, got] = isCommitted(record) ? ['did not commit', 'a commit'] : ['committed', 'an abort']
   const what = `the producer ${asked} the record ${value}, but ${got} marker ends it in the log '${log}'`
+  // A producer has one epoch throughout a transaction, so a record of another epoch belongs to a later one.
+  const later = all.find(({ marker, entry: other }) => marker === record.marker && hasLaterEpoch(other, entry))
+  if (later !== undefined)
+    return (
+      `${what}. The log lacks the marker of its own transaction: the producer wrote it in epoch ${producerOf(entry).epoch}, ` +
+      `and a record of its later epoch ${producerOf(later.entry).epoch} comes before any marker`
+    )
   const earlier = previous && all.find(({ marker }) => marker === previous)
   if (earlier === undefined || earlier.entry.request?.producer !== entry.request?.producer)
     return `${what}, so the consumers are not at fault`

@@ -142,6 +142,19 @@ describe.each(Object.entries(CASES))('the checker log, on %s,', (_, cases) => {
 })
 
 describe('the checker log, on transactions,', () => {
+  it.each([
+    ['info', true],
+    ['fail', false],
+  ])('blames a second output after the outcome %s on the fencing of offsets: %s', (type, isBlamed) => {
+    const history = historyOf(
+      `${GROUP} | 1 ${type} txn: send out 7 a@0 | 2 txn: send out 8@2 a@0 | 9 txn: poll out 7@0 8@2`,
+    )
+    const { anomalies } = logChecker.check(history, FACTS, DEFAULT_BUDGET)
+    expect(anomalies.find(({ name }) => name === 'processed-twice').sentence.includes('check that offsets')).toBe(
+      isBlamed,
+    )
+  })
+
   it('names both halves of a torn one, and the polls that prove it', () => {
     const history = historyOf(`0 info txn: send a 1@0, send b 2@0 | ${LATER}`)
     const { anomalies } = logChecker.check(history, FACTS, DEFAULT_BUDGET)

@@ -45,7 +45,9 @@ describe('the markers of Kafka’s transactions', () => {
     ['0/0:1 0/0:abort 0/0:2 1/0:abort 0/0:commit', 'proved', 'each of 2 records'],
     ['0/0:1 0/0:abort 0/0:2 0/0:abort', 'refuted', 'has the same epoch 0'],
     ['0/0:1 0/1:abort 0/1:2 0/2:abort', 'refuted', 'the consumers are not at fault'],
-    ['0/0:1 0/0:commit 0/0:2 0/0:commit', 'refuted', 'aborted the record 1, but a commit marker'],
+    ['0/0:1 0/0:commit 0/0:2 0/0:commit', 'refuted', 'did not commit the record 1, but a commit marker'],
+    ['0/0:1 0/2:2 0/3:commit', 'refuted', 'a record of its later epoch 2 comes before any marker'],
+    ['0/0:1 1/2:7 0/1:commit 0/1:2 0/2:commit', 'refuted', 'the consumers are not at fault'],
     ['0/0:1 0/0:abort', 'refuted', 'the committed record 2 is not in the log'],
     ['0/0:1 0/0:abort 0/0:2', 'unknown', 'no marker follows the record 2'],
   ])('in %s are compared with an abort and a commit as %s', (log, status, words) => {
