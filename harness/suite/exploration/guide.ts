@@ -83,7 +83,11 @@ export class ExplorationGuide implements Guide {
       !finding.isOfObservation && !this.#followed.has(finding.name) && knownAs(finding, known) === undefined
     const all = [...this.#runs.values()]
       .filter(({ folder }) => folder !== undefined)
-      .flatMap((run) => run.draw.findings.filter(isOpen).map((finding) => ({ run, finding })))
+      .flatMap((run) =>
+        leadsIn(run.draw)
+          .filter(isOpen)
+          .map((finding) => ({ run, finding })),
+      )
       .sort(
         (a, b) =>
           Number(counts(b.finding, scope)) - Number(counts(a.finding, scope)) ||
@@ -122,6 +126,12 @@ export class ExplorationGuide implements Guide {
   #usualRunMs(): number {
     return this.#searchMs / Math.max(1, this.#runs.size)
   }
+}
+
+/** The anomalies of one run are often symptoms of one bug. If its plan did not repeat one of them, it is not tried for the others. */
+function leadsIn({ findings }: DrawRecord): readonly Occurrence[] {
+  const hasMissed = findings.some(({ kind, followUp }) => kind === 'anomaly' && followUp && !followUp.smallest)
+  return hasMissed ? findings.filter(({ kind }) => kind !== 'anomaly') : findings
 }
 
 function featuresOf({ workload, nodes, faults, settings }: DrawnTest): ReadonlySet<string> {

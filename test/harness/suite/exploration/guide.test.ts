@@ -3,7 +3,7 @@ import { ClusterCapacity } from '../../../../harness/execute/cluster-capacity.ts
 import { ExplorationGuide } from '../../../../harness/suite/exploration/guide.ts'
 import { Scheduler } from '../../../../harness/suite/scheduler.ts'
 import { UNSHARDED } from '../../../../harness/suite/shard.ts'
-import { drawEntry, finding, SCOPE, TEST } from '../../../support/explorations.ts'
+import { drawEntry, finding, SCOPE, SMALLEST, TEST } from '../../../support/explorations.ts'
 
 const MINUTE = 60_000
 /** Odd seeds watch, and even ones write registers. */
@@ -66,6 +66,16 @@ describe('the follow-ups of an exploration', () => {
       seed < 3 ? [finding('a', { faultsBefore: seed === 1 ? 0 : 5 })] : [],
     )
     expect(followUps.map(({ run }) => run.seed)).toEqual([1])
+  })
+
+  it.each([
+    ['did not come again', { tries: 13 }, 'crash-c'],
+    ['came again', { tries: 13, smallest: SMALLEST }, 'b'],
+  ])('take the other anomalies of a run only if its first one repeats: it %s', (_, followUp, next) => {
+    const guide = new ExplorationGuide({ scope: SCOPE, testOf, isPossible: () => true })
+    guide.note(drawEntry(0, [], { seconds: 3_600 }))
+    guide.note(drawEntry(1, [finding('a', { followUp }), finding('b'), finding('crash-c')], { followedUp: 'a' }))
+    expect(guide.nextFollowUp(60 * MINUTE, 120 * MINUTE).finding).toBe(next)
   })
 
   it('leave out known findings and crashes of observation', () => {
