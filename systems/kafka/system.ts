@@ -14,6 +14,7 @@ import { refusalOfCompaction } from './compaction.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, replicationRefusal } from './container.ts'
 import { kafkaRaftLog } from './files/raft-log.ts'
+import { knownBugs } from './known-bugs.ts'
 import { kafkaMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
@@ -74,6 +75,7 @@ export const kafka: ContainerSystem = {
   options,
   configuration,
   promises,
+  knownBugs,
   logNoun: 'topic',
   objectKinds: [{ kind: 'topic' }],
   outcomes,

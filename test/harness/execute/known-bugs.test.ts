@@ -38,6 +38,7 @@ describe('the warning of known bugs', () => {
       { system: 'consul', workload: 'register', nemesis: 'pause' },
       /consistent read.* No version is known to fix it\.$/,
     ],
+    [{ system: 'kafka', workload: 'log-transactions', nemesis: 'kill' }, /no marker there \(KAFKA-20734\)/],
     [{ system: 'postgres', version: '18.6', set: ['access=upsert'] }, /changes nothing\. Version 18\.7 /],
   ])('is one line for %j', (options, line) => {
     expect(warningsOf(options)).toEqual([expect.stringMatching(line)])
@@ -47,6 +48,8 @@ describe('the warning of known bugs', () => {
     { system: 'rabbitmq' },
     { system: 'rabbitmq', version: '4.0.5', nemesis: 'partition' },
     { system: 'rabbitmq', version: '4.0.5', set: ['queue-type=classic'] },
+    { system: 'kafka' },
+    { system: 'kafka', version: '3.9.1', workload: 'log-transactions', nemesis: 'kill' },
     { system: 'consul' },
     { system: 'consul', workload: 'register', nemesis: 'pause', set: ['reads=stale'] },
     { system: 'etcd' },

@@ -1,0 +1,18 @@
+/** Lists the known bugs of Kafka's brokers. The evidence is in docs/findings/kafka-skipped-marker.md. */
+import type { KnownBug } from '../../harness/contracts/known-bug.ts'
+import { QUORUM_FAULTS } from '../fault-groups.ts'
+import { isBetween } from '../version-order.ts'
+
+export const knownBugs: readonly KnownBug[] = [
+  {
+    name: 'KAFKA-20734',
+    what: 'a transaction that ends while a partition has no leader gets no marker there',
+    isIn: isBetween('4.3.1', '4.4.1'),
+    anomalies: ['aborted-read', 'lost-write', 'torn-transaction', 'processed-twice', 'never-processed'],
+    needs: {
+      functions: ['txn'],
+      faults: [...QUORUM_FAULTS, 'power', 'graceful-stop', 'upgrade'],
+      setup: ({ nodes }) => nodes > 1,
+    },
+  },
+]
