@@ -7,7 +7,7 @@ function familiesOf(...groups: readonly FaultGroup[]): readonly BuiltInFamily[] 
   return groups.flatMap((wanted) => BUILT_IN_FAMILIES.filter(({ group }) => group === wanted))
 }
 
-function faultsOf(...groups: readonly FaultGroup[]): readonly string[] {
+export function faultsOf(...groups: readonly FaultGroup[]): readonly string[] {
   return familiesOf(...groups).map(({ type }) => type)
 }
 

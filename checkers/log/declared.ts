@@ -84,7 +84,7 @@ const STEP_ANOMALIES: DeclaredAnomalies = {
     samples: sample([TWO_SENT, FIRST_OWNER], [txn(2, ASSIGNED, polls('a', 0, 1))], [txn(2, ASSIGNED, polls('a', 1))]),
   },
   'processed-twice': {
-    meaning: 'two committed transactions processed the same input record',
+    meaning: 'two transactions processed the same input record, and both outputs are visible',
     samples: sample(
       [txn(0, sends('a', 0)), txn(1, polls('a', 0), sends('out', 0, ['a', 0]))],
       [txn(2, sends('out', 1, ['a', 0])), txn(3, polls('out', 0, 1))],

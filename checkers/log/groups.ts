@@ -2,7 +2,7 @@
  * Checks the committed offsets of a consumer group, and exactly-once processing. All subscribers form one group.
  * - `former-owner-commit`: the group accepted an offset from a member that no longer owned the key.
  * - `committed-offset-ignored`: a new owner did not begin at the group's committed offset.
- * - `processed-twice`: two committed transactions processed the same record.
+ * - `processed-twice`: the outputs of two transactions that processed the same record are visible.
  * - `never-processed`: the group's offset passed an input record that has no output.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
@@ -234,7 +234,8 @@ function outputsOf(input: string, targets: readonly ValuedLog[]) {
       } else if (first === undefined) done.set(offset, output)
       else if (sender(first) !== sender(output)) {
         // A failed transaction is rightly repeated, however its offsets are sent.
-        const cause = [first, output].some(hasFailed) ? 'one of them had failed' : FENCING
+        const failed = [first, output].find(hasFailed)
+        const cause = failed ? `${outputText(failed)} is visible although its operation failed` : FENCING
         const description = `the record at offset ${offset} has outputs of two operations, ${outputText(first)} and ${outputText(output)}; ${cause}`
         oddities.push({ name: 'processed-twice', description, invocations: [sender(first), sender(output)] })
       }

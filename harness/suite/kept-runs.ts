@@ -1,6 +1,6 @@
 /** Decides which runs of a suite keep their folders. Shards cannot talk to each other, so each gets a fixed share of the limits. */
 import { withLongestOutage } from '../../reports/suite/run-table.ts'
-import { type DrawRecord, isNamedBySymptom, labelOf } from '../core/results/exploration.ts'
+import { type DrawRecord, declaredWorkload, isNamedBySymptom, labelOf } from '../core/results/exploration.ts'
 import { type JudgedRun, outageNsOf, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import type { JournalEntry, SuiteJournal } from './journal.ts'
 
@@ -22,18 +22,24 @@ export function countRun(seen: OutcomeCounts, run: JudgedRun): void {
   seen.crashes = [...new Set([...(seen.crashes ?? []), ...crashNames(run)])]
   if (run.draw === undefined || run.folder === undefined || run.draw.followedUp !== undefined) return
   const { counts = {}, bytes = 0 } = seen.draws ?? {}
-  const added = labelsOf(run.draw).map((label) => [label, (counts[label] ?? 0) + 1])
+  const added = [...labelsOf(run.draw), ...labelsByWorkload(run.draw)].map((label) => [label, (counts[label] ?? 0) + 1])
   seen.draws = { counts: { ...counts, ...Object.fromEntries(added) }, bytes: bytes + run.draw.bytes }
 }
 
-function labelsOf({ findings, doubt, test }: DrawRecord): readonly string[] {
-  const found = findings.map((each) => (isNamedBySymptom(each) ? `${labelOf(each)}, ${test.workload}` : labelOf(each)))
+function labelsOf({ findings, doubt }: DrawRecord): readonly string[] {
+  const found = findings.map(labelOf)
   return doubt === undefined && found.length > 0 ? found : [...found, `no finding, ${doubt?.code ?? 'valid'}`]
+}
+
+/** Under another workload, the same symptom may come from another bug. */
+function labelsByWorkload({ findings, test }: DrawRecord): readonly string[] {
+  return findings.filter(isNamedBySymptom).map((each) => `${labelOf(each)}, under ${declaredWorkload(test)}`)
 }
 
 function isDrawKept(draw: DrawRecord, { counts = {}, bytes = 0 }: Partial<KeptDraws>, shards: number): boolean {
   const hasRoom = draw.findings.length > 0 && bytes + draw.bytes <= DRAWS_KEPT.bytes / shards
-  return labelsOf(draw).some((label) => (counts[label] ?? 0) < (hasRoom ? DRAWS_KEPT.ofFinding : 1))
+  const labels = hasRoom ? [...labelsOf(draw), ...labelsByWorkload(draw)] : labelsOf(draw)
+  return labels.some((label) => (counts[label] ?? 0) < (hasRoom ? DRAWS_KEPT.ofFinding : 1))
 }
 
 function crashNames({ figures }: JudgedRun): readonly string[] {

@@ -1,6 +1,6 @@
 /** Lists the known bugs of Kafka's brokers. The evidence is in docs/findings/kafka-skipped-marker.md. */
 import type { KnownBug } from '../../harness/contracts/known-bug.ts'
-import { QUORUM_FAULTS } from '../fault-groups.ts'
+import { faultsOf } from '../fault-groups.ts'
 import { isBetween } from '../version-order.ts'
 
 export const knownBugs: readonly KnownBug[] = [
@@ -11,7 +11,7 @@ export const knownBugs: readonly KnownBug[] = [
     anomalies: ['aborted-read', 'lost-write', 'torn-transaction', 'processed-twice', 'never-processed'],
     needs: {
       functions: ['txn'],
-      faults: [...QUORUM_FAULTS, 'power', 'graceful-stop', 'upgrade'],
+      faults: [...faultsOf('crash', 'partition'), 'power', 'disk', 'full-disk', 'graceful-stop', 'upgrade'],
       setup: ({ nodes }) => nodes > 1,
     },
   },

@@ -32,11 +32,18 @@ describe('the analysis of an exploration', () => {
     const ofWatch = finding('lost-write', { rows: [{ label: 'what', text: 'The key <k> was lost.' }] })
     const result = resultOf([drawEntry(1, [LOSS]), drawEntry(2, [ofWatch], { test: { ...TEST, workload: 'watch' } })])
     expect(suiteText(result, 'out/index.html').replace(/\s+/g, ' ')).toContain(
-      'It also came under the workload watch (seed 2), where its cause may be another.',
+      'It also came under the workload watch (seed 2), where it may have a different cause.',
     )
     expect(analysisPage(result, result.cells[0])).toMatch(
       /a\/run-2\/[^>]*>Seed 2<\/a>, with watch: The key &lt;k&gt; was lost\./,
     )
+  })
+
+  it('says so if the run of another workload broke no promise', () => {
+    const open = finding('lost-write', { unspecified: 'The power failed.' })
+    const result = resultOf([drawEntry(1, [LOSS]), drawEntry(2, [open], { test: { ...TEST, workload: 'watch' } })])
+    expect(suiteText(result, 'out/index.html').replace(/\s+/g, ' ')).toContain('watch (seed 2, which broke no promise)')
+    expect(analysisPage(result, result.cells[0])).toContain('The power failed.')
   })
 
   it('ends the output of the terminal', () => {

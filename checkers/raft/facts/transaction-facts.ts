@@ -124,15 +124,15 @@ function wrongMarker(record: MarkedRecord, all: readonly MarkedRecord[]): string
   const later = all.find(({ marker, entry: other }) => marker === record.marker && hasLaterEpoch(other, entry))
   if (later !== undefined)
     return (
-      `${what}. The log lacks the marker of its own transaction: the producer wrote it in epoch ${producerOf(entry).epoch}, ` +
-      `and a record of its later epoch ${producerOf(later.entry).epoch} comes before any marker`
+      `${what}. No marker of its own transaction follows the record: it has the epoch ${producerOf(entry).epoch}, ` +
+      `and a record of the producer's later epoch ${producerOf(later.entry).epoch} comes before any marker`
     )
   const earlier = previous && all.find(({ marker }) => marker === previous)
   if (earlier === undefined || earlier.entry.request?.producer !== entry.request?.producer)
     return `${what}, so the consumers are not at fault`
   return (
-    `${what}. The producer's previous transaction there has the same epoch ${producerOf(entry).epoch}, so the broker could not ` +
-    'tell their requests apart: the library or the cluster lacks the protocol of KIP-890'
+    `${what}. The producer's previous transaction there has the same epoch ${producerOf(entry).epoch}, so the library or the cluster ` +
+    'lacks the protocol of KIP-890. The log then cannot show whether a late request ended the wrong transaction, or a marker was never written'
   )
 }
 

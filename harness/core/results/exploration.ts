@@ -24,6 +24,8 @@ export const scopeSchema = v.object({
 /** The test that a seed stands for. `settings` has only those that were drawn. */
 const testSchema = v.object({
   workload: v.string(),
+  /** Those of the settings that the system has declared together with the workload, such as its client. */
+  workloadSettings: v.exactOptional(texts),
   nodes: whole,
   rate: v.number(),
   timeMs: v.number(),
@@ -125,7 +127,7 @@ export type ExplorationFinding = Occurrence & {
   readonly otherWorkloads?: readonly OtherRun[]
 }
 
-export type OtherRun = {
+export type OtherRun = Pick<Occurrence, 'unspecified' | 'ofTry' | 'bugs'> & {
   readonly workload: string
   readonly seed: number
   readonly folder?: string
@@ -167,6 +169,11 @@ export function counts(
 /** A crash is named after its place in the code. Any other finding is named after a symptom, which many bugs may have. */
 export function isNamedBySymptom({ kind }: Occurrence): boolean {
   return kind !== 'crash'
+}
+
+/** Returns the workload as its system has declared it, such as 'log-transactions client=java'. */
+export function declaredWorkload({ workload, workloadSettings = [] }: DrawnTest): string {
+  return [workload, ...workloadSettings].join(' ')
 }
 
 /** Returns the name under which the user has listed the finding as known, if any. */

@@ -45,7 +45,8 @@ const PLANS: { readonly [turn: number]: readonly string[] } = {
 
 export function drawTest(space: SearchSpace, seed: number): Drawn {
   const random = Random.stream(seed, 'exploration')
-  const sized = withLoad(startOf(space, seed), space, random.stream('load'))
+  const start = startOf(space, seed)
+  const sized = withLoad(start, space, random.stream('load'))
   const configured = withSettings(sized, space, random.stream('settings'))
   const draft = withFaults(configured, space, seed, random.stream('faults'))
   const env = assignmentsDrawn(space.variations.variables, random.stream('variables')).filter(
@@ -58,7 +59,9 @@ export function drawTest(space: SearchSpace, seed: number): Drawn {
       ? [...plans.map(({ name }) => name), ...nemeses.map(({ family }) => family)]
       : itemsOf(draft.drawn.nemesis)
   const settings = [...(draft.drawn.set ?? []), ...env]
-  return { options, test: { workload, nodes, rate, timeMs, faults, settings, ...(upgradeTo && { upgradeTo }) } }
+  const workloadSettings = start.drawn.set ?? []
+  const optional = { ...(workloadSettings.length > 0 && { workloadSettings }), ...(upgradeTo && { upgradeTo }) }
+  return { options, test: { workload, nodes, rate, timeMs, faults, settings, ...optional } }
 }
 
 /** An hour may have only a dozen runs, so consecutive seeds take the workloads in rounds. A new order in each round varies their plans. */

@@ -2,6 +2,7 @@
 import {
   counts,
   type DrawRecord,
+  declaredWorkload,
   type ExplorationFinding,
   type ExplorationResult,
   type ExplorationScope,
@@ -26,6 +27,8 @@ type Draw = {
   readonly afterSeconds: ReadonlyMap<string, number>
 }
 type Seen = Draw & { readonly finding: Occurrence }
+/** The runs of one workload that showed a finding, with the best example first. */
+type Alike = [Seen, ...Seen[]]
 
 type SortedEntries = {
   readonly draws: readonly Draw[]
@@ -110,26 +113,42 @@ function findingsOf(
 }
 
 function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownAnomalies): ExplorationFinding {
-  const byWorkload = Map.groupBy(seen.toSorted(compareExamples), ({ run }) => run.draw.test.workload)
-  const [{ finding, run }, ...others] = [...byWorkload.values()].map(([best]) => best) as [Seen, ...Seen[]]
+  const byWorkload = Map.groupBy(seen.toSorted(compareExamples), ({ run }) => declaredWorkload(run.draw.test))
+  const [[best], ...others] = [...byWorkload.values()] as [Alike, ...Alike[]]
+  const { finding, run } = best
+  const apart = isNamedBySymptom(finding) ? others : []
+  const alike = seen.filter((each) => !apart.some((runs) => runs.includes(each)))
   const reason = known[knownAs(finding, known) ?? '']
   const { test, subject, command } = run.draw
   return {
     ...finding,
-    // Whether a bug fits depends on the faults of a run too.
-    bugs: [...new Set(seen.flatMap((each) => each.finding.bugs))],
+    bugs: bugsIn(alike),
     seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
     firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds.get(finding.name) as number)),
     isFailing: reason === undefined && seen.some((each) => each.run.status === 'failed' && counts(each.finding, scope)),
     ...(reason !== undefined && { known: reason }),
     example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: shownIn(run.folder, finding) }) },
-    ...(others.length > 0 && isNamedBySymptom(finding) && { otherWorkloads: others.map(otherRunOf) }),
+    ...(apart.length > 0 && { otherWorkloads: apart.map(otherRunOf) }),
   }
 }
 
-function otherRunOf({ finding, run: { draw, seed, folder } }: Seen): OtherRun {
-  const what = finding.rows[0]?.text ?? finding.headline
-  return { workload: draw.test.workload, seed, ...(folder && { folder: shownIn(folder, finding) }), what }
+function otherRunOf(alike: Alike): OtherRun {
+  const [{ finding, run }] = alike
+  const { rows, headline, unspecified, ofTry } = finding
+  return {
+    workload: declaredWorkload(run.draw.test),
+    seed: run.seed,
+    ...(run.folder && { folder: shownIn(run.folder, finding) }),
+    what: rows[0]?.text ?? headline,
+    bugs: bugsIn(alike),
+    ...(unspecified !== undefined && { unspecified }),
+    ...(ofTry !== undefined && { ofTry }),
+  }
+}
+
+/** Whether a bug fits depends on the faults of a run too. */
+function bugsIn(seen: readonly Seen[]): string[] {
+  return [...new Set(seen.flatMap(({ finding }) => finding.bugs))]
 }
 
 /** The best example breaks a promise, has the smallest plan, has had a follow-up, and still has its files. */

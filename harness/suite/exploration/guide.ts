@@ -4,6 +4,7 @@ import {
   counts,
   type DrawnTest,
   type DrawRecord,
+  type FollowUp,
   knownAs,
   labelOf,
   type Occurrence,
@@ -130,8 +131,12 @@ export class ExplorationGuide implements Guide {
 
 /** The anomalies of one run are often symptoms of one bug. If its plan did not repeat one of them, it is not tried for the others. */
 function leadsIn({ findings }: DrawRecord): readonly Occurrence[] {
-  const hasMissed = findings.some(({ kind, followUp }) => kind === 'anomaly' && followUp && !followUp.smallest)
-  return hasMissed ? findings.filter(({ kind }) => kind !== 'anomaly') : findings
+  const missed = findings.filter(({ kind, followUp }) => kind === 'anomaly' && hasMissed(followUp))
+  return findings.filter(({ kind, ofTry }) => kind !== 'anomaly' || !missed.some((each) => each.ofTry === ofTry))
+}
+
+function hasMissed(followUp: FollowUp | undefined): boolean {
+  return followUp !== undefined && followUp.tries > 0 && followUp.smallest === undefined
 }
 
 function featuresOf({ workload, nodes, faults, settings }: DrawnTest): ReadonlySet<string> {

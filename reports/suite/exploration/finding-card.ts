@@ -1,6 +1,6 @@
 /** Shows one finding of an exploration: what was seen, how often, its smallest plan, and how to repeat and report it. */
 import { quoted } from '../../../harness/core/replay-command.ts'
-import { type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
+import { type ExplorationResult, folderOf, type OtherRun } from '../../../harness/core/results/exploration.ts'
 import { capitalized } from '../../format.ts'
 import { definition, details, tag } from '../../html/blocks.ts'
 import { type Content, html, type Markup, ownLines } from '../../html/markup.ts'
@@ -68,12 +68,15 @@ function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content 
       'Found by',
       html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion} ${tryText(finding)}`,
     ],
-    ...otherWorkloads.map(
-      ({ workload, seed, folder, what }) =>
-        ['Also in', html`${linked(`Seed ${seed}`, folder)}, with ${workload}: ${what}`] as const,
-    ),
+    ...otherWorkloads.map((other) => ['Also in', otherRun(other)] as const),
     ['Repeated', followUpSentences(followUp)],
     ['Settings', settings.length > 0 && settings.map((each) => html`${tag('setting', each)} `)],
   ]
   return all.map(([term, description]) => description && definition(term, description))
+}
+
+function otherRun(other: OtherRun): Content {
+  const { workload, seed, folder, what, unspecified, ofTry } = other
+  const run = ofTry === undefined ? `Seed ${seed}` : `A try after seed ${seed}`
+  return html`${linked(run, folder)}, with ${workload}: ${what} ${unspecified} ${bugsText(other)}`
 }

@@ -84,7 +84,7 @@ export function followUpSentences(followUp: FollowUp | undefined): string {
   return followUp?.smallest?.needed ?? `It ${followUp ? '' : 'was '}${followUpText(followUp)}.`
 }
 
-export function bugsText({ bugs }: ExplorationFinding): string | undefined {
+export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | undefined {
   return bugs.length === 0
     ? undefined
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
@@ -97,8 +97,10 @@ export function companionsText({ companions }: ShownFinding): string | undefined
 
 export function otherWorkloadsText({ otherWorkloads }: ExplorationFinding): string | undefined {
   if (otherWorkloads === undefined) return undefined
-  const runs = otherWorkloads.map(({ workload, seed }) => `${workload} (seed ${seed})`)
-  return `It also came under the ${runs.length === 1 ? 'workload' : 'workloads'} ${listed(runs)}, where its cause may be another.`
+  const runs = otherWorkloads.map(
+    ({ workload, seed, unspecified }) => `${workload} (seed ${seed}${unspecified ? ', which broke no promise' : ''})`,
+  )
+  return `It also came under the ${runs.length === 1 ? 'workload' : 'workloads'} ${listed(runs)}, where it may have a different cause.`
 }
 
 type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }

@@ -49,6 +49,7 @@ describe('the warning of known bugs', () => {
     { system: 'rabbitmq', version: '4.0.5', nemesis: 'partition' },
     { system: 'rabbitmq', version: '4.0.5', set: ['queue-type=classic'] },
     { system: 'kafka' },
+    { system: 'kafka', workload: 'log-transactions', nemesis: 'lost-reply' },
     { system: 'kafka', version: '3.9.1', workload: 'log-transactions', nemesis: 'kill' },
     { system: 'consul' },
     { system: 'consul', workload: 'register', nemesis: 'pause', set: ['reads=stale'] },

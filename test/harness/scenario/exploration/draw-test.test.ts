@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { declaredWorkload } from '../../../../harness/core/results/exploration.ts'
 import { defineSystem } from '../../../../harness/plugins/define-system.ts'
 import { drawTest } from '../../../../harness/scenario/exploration/draw-test.ts'
 import { scopeOf } from '../../../../harness/scenario/exploration/scope.ts'
@@ -74,6 +75,13 @@ describe('the tests that an exploration draws', () => {
     const rounds = [0, 5, 10].map((first) => tests.slice(first, first + 5).map(({ workload }) => workload))
     for (const round of rounds) expect(round.toSorted()).toEqual(workloads.toSorted())
     expect(new Set(rounds.map(String)).size).toBe(3)
+  })
+
+  it('say which of their settings belong to the workload', async () => {
+    const { tests } = await drawn({ system: 'kafka' }, 11)
+    expect(tests.map(declaredWorkload)).toEqual(
+      expect.arrayContaining(['log-transactions', 'log-transactions client=java']),
+    )
   })
 
   it('give aimed faults the time of twenty failovers or more, since one chain of them can take ten', async () => {

@@ -93,9 +93,19 @@ describe('the analysis of an exploration', () => {
     const entries = [drawEntry(0, [LOSS, CRASH]), drawEntry(1, [LOSS]), thinned, drawEntry(3, [ofWatch, CRASH], WATCH)]
     const [loss, crash] = analysisOf(resultOf(entries)).findings
     expect(loss.otherWorkloads).toEqual([
-      { workload: 'watch', seed: 3, folder: 'a/run-3', what: 'A watched key was lost.' },
+      { workload: 'watch', seed: 3, folder: 'a/run-3', what: 'A watched key was lost.', bugs: [] },
     ])
     expect(crash.otherWorkloads).toBeUndefined()
+  })
+
+  it('keeps a known bug and an excuse with the client whose run they fit', () => {
+    const ofJava = { ...LOSS, bugs: ['a marker is dropped'], unspecified: 'The power failed.' }
+    const java = { test: { ...TEST, workloadSettings: ['client=java'] } }
+    const [loss] = analysisOf(resultOf([drawEntry(1, [LOSS]), drawEntry(2, [ofJava], java)])).findings
+    expect(loss.bugs).toEqual([])
+    expect(loss.otherWorkloads).toMatchObject([
+      { workload: `${TEST.workload} client=java`, bugs: ofJava.bugs, unspecified: ofJava.unspecified },
+    ])
   })
 
   it('counts a finding as soon as one run shows it under promised conditions', () => {
@@ -203,6 +213,7 @@ describe('the folders of an exploration', () => {
   it('are only the first of each finding once they are large', () => {
     const large = (seed, found) => drawEntry(seed, [found], { bytes: 1.5e9 })
     expect(keptSeeds([large(1, CRASH), large(2, CRASH), large(3, LOSS)])).toEqual([1, 3])
+    expect(keptSeeds([large(1, LOSS), drawEntry(2, [LOSS], { ...WATCH, bytes: 1.5e9 })])).toEqual([1])
   })
 
   it('all survive a merge, even those of runs that passed', () => {

@@ -70,12 +70,21 @@ describe('the follow-ups of an exploration', () => {
 
   it.each([
     ['did not come again', { tries: 13 }, 'crash-c'],
+    ['had no time for a try', { tries: 0 }, 'b'],
     ['came again', { tries: 13, smallest: SMALLEST }, 'b'],
   ])('take the other anomalies of a run only if its first one repeats: it %s', (_, followUp, next) => {
     const guide = new ExplorationGuide({ scope: SCOPE, testOf, isPossible: () => true })
     guide.note(drawEntry(0, [], { seconds: 3_600 }))
     guide.note(drawEntry(1, [finding('a', { followUp }), finding('b'), finding('crash-c')], { followedUp: 'a' }))
     expect(guide.nextFollowUp(60 * MINUTE, 120 * MINUTE).finding).toBe(next)
+  })
+
+  it('take an anomaly of a try although the anomaly of its draw did not come again', () => {
+    const guide = new ExplorationGuide({ scope: SCOPE, testOf, isPossible: () => true })
+    const findings = [finding('a', { followUp: { tries: 13 } }), finding('b', { ofTry: 'tries/3' })]
+    guide.note(drawEntry(0, [], { seconds: 3_600 }))
+    guide.note(drawEntry(1, findings, { followedUp: 'a' }))
+    expect(guide.nextFollowUp(60 * MINUTE, 120 * MINUTE).finding).toBe('b')
   })
 
   it('leave out known findings and crashes of observation', () => {
