@@ -26,6 +26,7 @@ import { bugsWithSymptom } from '../../execute/known-bugs.ts'
 import { periodOf } from '../../execute/shrink/suspects.ts'
 import { isUnpromised } from '../../scenario/exploration/promised-faults.ts'
 import { failureOfRun } from '../judged-run.ts'
+import { EXIT, failuresWith, isPassedOn } from './after-crash.ts'
 
 type Judged = Pick<FinishedRun, 'record' | 'history'>
 type EarlierFault = { readonly type: string; readonly mayExcuse: boolean }
@@ -41,9 +42,6 @@ const FAILURES: { readonly [code: string]: string } = {
 }
 /** Anomalies have the ranks below these. */
 const RANKS = { failure: 1_000, crash: 2_000, observation: 3_000 }
-const EXIT = 'unexpected-exit'
-/** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
-const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
 const EVIDENCE_LENGTH = 4_000
 
 /** The worst finding comes first. */
@@ -115,43 +113,6 @@ function failuresOf(record: RunRecord): readonly Doubt[] {
 function rankOf({ code }: Doubt): number {
   const codes = Object.keys(FAILURES)
   return RANKS.failure + (codes.includes(code) ? codes.indexOf(code) : codes.length)
-}
-
-/**
- * In Erlang, an error also ends the linked processes and the application. Each of them reports it anew, and quotes the first stack as a
- * term, which begins with {module,function,.
- */
-function isPassedOn({ error, frames: [top], first, counts, isOfObservation }: Crash, later: Crash): boolean {
-  const { node, lineNumber, timeNs = Number.NaN, lines } = later.first
-  const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
-  const isQuoted =
-    top?.includes(':') === true &&
-    lines
-      .join('')
-      .replace(/\s/g, '')
-      .includes(`{${top.replace(':', ',')},`)
-  const isOnSameNodes = node === first.node && Object.keys(later.counts).every((each) => each in counts)
-  return !isOfObservation && error === later.error && isOnSameNodes && isSoonAfter && isQuoted
-}
-
-/**
- * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
- * A crash has a name that tells bugs apart, which they lack.
- */
-function failuresWith(crash: Crash, failures: readonly Doubt[], { exits = [], timings }: RunRecord): readonly Doubt[] {
-  const { node, timeNs = Number.NaN } = crash.first
-  const own = exits.filter((exit) => exit.node === node)
-  const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)
-  const isFatal =
-    next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
-  const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
-  if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
-  // If the server ran again after an exit during the faults, the crash need not be the reason for a failure at the end.
-  const last = later.at(-1) ?? next
-  const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
-  return failures.filter(
-    ({ code, sentence }) => (stayedDown || code === EXIT) && sentence.split(/[^\w-]+/).includes(node),
-  )
 }
 
 function ofFailures(failures: readonly Doubt[], { quotes = [] }: RunRecord): Symptom {

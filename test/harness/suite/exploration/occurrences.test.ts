@@ -93,6 +93,33 @@ describe('the findings of one run', () => {
     expect([names[0], names.length]).toEqual([NAME, count])
   })
 
+  it.each([
+    ['are one if an exit without a stack is passed on', 'exception exit: {panic,', 1],
+    [
+      'stay apart if the first exit has a stack that the second lacks',
+      "exception exit: {panic,[{log,'-apply/1-fun-0-'",
+      2,
+    ],
+    ['stay apart if the first error was no exit', 'exception error: panic', 2],
+  ])('%s', (_, line, count) => {
+    const [{ first, ...crash }] = crashAt(14, { frames: ['log:apply'] }).found
+    const exit = { ...crash, first: { ...first, lines: [line] } }
+    const place = { timeNs: 15 * S, lineNumber: 90, lines: ['exception exit: {{panic,', ' {gen_server,call,[]}}'] }
+    const later = { ...crash, name: 'crash-panic-in-init-123456', first: { ...first, ...place } }
+    expect(namesIn({ crashes: { found: [exit, later] } })).toHaveLength(count)
+  })
+
+  it.each([
+    ['include the exit of another server that ended with the same crash', 1, 'panic: boom', [NAME]],
+    ['keep that exit apart if its last lines have another error', 1, 'out of memory', [EXITED.code, NAME]],
+    ['keep that exit apart if that server did not have the crash', 0, 'panic: other', [EXITED.code, NAME]],
+  ])('%s', (_, count, line, names) => {
+    const other = { ...EXITED, sentence: 'n2 exited', log: { node: 'n2', lines: [line] } }
+    const crashes = crashAt(14, { counts: { n1: 1, ...(count > 0 && { n2: count }) } })
+    const exits = [...exitsAt(14.2), { node: 'n2', timeNs: 30 * S }]
+    expect(namesIn({ ...doubting(EXITED, other), crashes, exits })).toEqual(names)
+  })
+
   it('are one if a crash ended its server, which then stayed down', () => {
     const [only, ...others] = found({ ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: exitsAt(14.2) })
     expect([only.name, only.headline, only.rows.length, others]).toEqual([

@@ -1,0 +1,62 @@
+/** Finds the further crashes and failures that come with a crash, so that an exploration lists them all as one finding. */
+import type { Crash } from '../../core/crash.ts'
+import type { Doubt } from '../../core/doubts/doubt.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+
+export const EXIT = 'unexpected-exit'
+/** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
+const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
+
+/** In Erlang, an error also ends the linked processes and the application. Each of them reports it anew, and quotes its stack if it has one. */
+export function isPassedOn(earlier: Crash, later: Crash): boolean {
+  const { error, first, counts, isOfObservation } = earlier
+  const { node, lineNumber, timeNs = Number.NaN } = later.first
+  const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
+  const isOnSameNodes = node === first.node && Object.keys(later.counts).every((each) => each in counts)
+  const isSameError = error === later.error && (isExitWithoutStack(earlier) || quotesStack(later, earlier))
+  return !isOfObservation && isSameError && isOnSameNodes && isSoonAfter
+}
+
+/** A process may call exit with a reason of its own choice. The other processes can then only repeat that reason. */
+function isExitWithoutStack(crash: Crash): boolean {
+  const text = withoutSpaces(crash)
+  const [module] = (crash.frames[0] ?? '').split(':')
+  return text.includes(`exceptionexit:{${crash.error},`) && !text.includes(`[{${module},`)
+}
+
+/** A stack that is quoted as a term begins with {module,function,. */
+function quotesStack(later: Crash, { frames: [top] }: Crash): boolean {
+  return top?.includes(':') === true && withoutSpaces(later).includes(`{${top.replace(':', ',')},`)
+}
+
+function withoutSpaces({ first }: Crash): string {
+  return first.lines.join('').replace(/\s/g, '')
+}
+
+/**
+ * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
+ * A crash has a name that tells bugs apart, which they lack.
+ */
+export function failuresWith(crash: Crash, failures: readonly Doubt[], record: RunRecord): readonly Doubt[] {
+  const { exits = [], timings } = record
+  const { node, timeNs = Number.NaN } = crash.first
+  const own = exits.filter((exit) => exit.node === node)
+  const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)
+  const isFatal =
+    next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
+  const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
+  if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
+  // If the server ran again after an exit during the faults, the crash need not be the reason for a failure at the end.
+  const last = later.at(-1) ?? next
+  const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
+  const isOfNode = ({ code, sentence }: Doubt): boolean =>
+    (stayedDown || code === EXIT) && sentence.split(/[^\w-]+/).includes(node)
+  return failures.filter((failure) => isOfNode(failure) || isExitWith(crash, failure, record))
+}
+
+/** A record has the time of a crash only on its first node. On another node, the server's last lines and the counts must fit instead. */
+function isExitWith({ error, counts }: Crash, { code, log }: Doubt, { exits = [] }: RunRecord): boolean {
+  if (code !== EXIT || log?.node === undefined) return false
+  const unexplained = exits.filter(({ node, excuse }) => node === log.node && excuse === undefined)
+  return unexplained.length <= (counts[log.node] ?? -1) && log.lines.some((line) => line.includes(error))
+}
