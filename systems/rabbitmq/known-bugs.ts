@@ -2,6 +2,7 @@
  * Lists RabbitMQ's known bugs (docs/findings/README.md). The loss of a newly declared queue is not listed, since runs
  * wait until their queues are stored and no version has a fix.
  */
+import { FILE_SYSTEM } from '../../harness/contracts/file-system.ts'
 import type { KnownBug } from '../../harness/contracts/known-bug.ts'
 import { KILLS } from '../fault-groups.ts'
 
@@ -41,6 +42,18 @@ export const knownBugs: readonly KnownBug[] = [
     isIn: (version) => version === '4.2.5',
     newer: '4.3.6',
     crashes: ['crash-cannot-extend-in-ra-range-extend-f66dda'],
+  },
+  {
+    what: 'a power loss can take confirmed messages, because the name of a new WAL file is not synced',
+    isIn: (version) => version === '4.2.5',
+    newer: '4.3.6',
+    anomalies: ['lost', 'missed', 'committed-entries-differ'],
+    // On ext4, the first sync of the file saves its name too (docs/findings/rabbitmq-power.md).
+    needs: {
+      functions: ['publish', 'emit'],
+      faults: ['power'],
+      setup: ({ settings }) => settings[FILE_SYSTEM] === 'posix' && settings['queue-type'] === 'quorum',
+    },
   },
   {
     what: 'a channel divides by zero if its node cannot list the members of the cluster',

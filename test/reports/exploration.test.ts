@@ -46,6 +46,14 @@ describe('the analysis of an exploration', () => {
     expect(analysisPage(result, result.cells[0])).toContain('The power failed.')
   })
 
+  it('says that a finding came on a disk that is stricter than ext4, unless its smallest plan did without that', () => {
+    const test = { ...TEST, settings: ['file-system=posix'] }
+    const result = resultOf([drawEntry(1, [LOSS, CRASH], { test })])
+    const [shrunk, whole] = shownIn(result).map((each) => bugReport(each, result.cells[0].exploration))
+    const texts = [shrunk, whole, analysisPage(result, result.cells[0]), suiteText(result, 'out/index.html')]
+    expect(texts.map((text) => text.includes('POSIX'))).toEqual([false, true, true, true])
+  })
+
   it('ends the output of the terminal', () => {
     expect(suiteText(RESULT, 'out/index.html')).toBe(`
 ✗ 2 findings in 3 runs of store 1.0

@@ -2,11 +2,25 @@
 import type { ExplorationFinding, ExplorationResult } from '../../../harness/core/results/exploration.ts'
 import { plain, verbatim } from '../markdown.ts'
 import { tryText } from '../try-sentences.ts'
-import { bugsText, companionsText, followUpSentences, frequencyText, type ShownFinding, testText } from './sentences.ts'
+import {
+  bugsText,
+  companionsText,
+  diskText,
+  followUpSentences,
+  frequencyText,
+  type ShownFinding,
+  testText,
+} from './sentences.ts'
 
 export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
   const { headline, rows, evidence, example, followUp, unspecified } = finding
-  const sentences = [...rows.map(({ text }) => text), companionsText(finding), unspecified, bugsText(finding)]
+  const sentences = [
+    ...rows.map(({ text }) => text),
+    companionsText(finding),
+    unspecified,
+    diskText(finding),
+    bugsText(finding),
+  ]
   const frequency = `A random search showed it in ${frequencyText(finding, exploration)}, while it steered away from what it had found.`
   return `${[
     `# ${plain(example.subject)}: ${plain(headline)}`,

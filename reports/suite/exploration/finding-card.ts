@@ -13,10 +13,12 @@ import { bugReport } from './bug-report.ts'
 import {
   bugsText,
   companionsText,
+  diskText,
   followUpSentences,
   frequencyText,
   minutesText,
   type ShownFinding,
+  settingsOf,
   testText,
 } from './sentences.ts'
 
@@ -53,14 +55,14 @@ export function findingCard(
 
 function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content {
   const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known, otherWorkloads = [] } = finding
-  const { smallest } = followUp ?? {}
-  const settings = smallest?.settings ?? example.test.settings
+  const settings = settingsOf(finding)
   const often = `${frequencyText(finding, exploration)} (${seedLabel(seeds)}), first after ${minutesText(firstAfterSeconds)} of runs.`
   const ofVersion = example.subject === exploration.subject ? '' : ` It ran on ${example.subject}.`
   const all: readonly (readonly [string, Content])[] = [
     ...rows.map(({ label, text }) => [capitalized(label), text] as const),
     ['With it', companionsText(finding)],
     ['Unspecified', unspecified],
+    ['Disks', diskText(finding)],
     ['Known bug', bugsText(finding)],
     ['Listed as known', known],
     ['How often', often],

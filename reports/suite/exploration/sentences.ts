@@ -1,4 +1,5 @@
 /** Words the results of an exploration, in the same way for the terminal, the page, JUnit and the drafts of bug reports. */
+import { FILE_SYSTEM } from '../../../harness/contracts/file-system.ts'
 import { isSweep } from '../../../harness/core/plan/log-points.ts'
 import {
   counts,
@@ -88,6 +89,18 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
   return bugs.length === 0
     ? undefined
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
+}
+
+/** Returns the drawn settings of the smallest plan, or else those of the example. */
+export function settingsOf({ followUp, example }: ExplorationFinding): readonly string[] {
+  return followUp?.smallest?.settings ?? example.test.settings
+}
+
+/** The user did not choose these rules, and needs to know of them to judge the risk on a real disk. */
+export function diskText(finding: ExplorationFinding): string | undefined {
+  return settingsOf(finding).includes(`${FILE_SYSTEM}=posix`)
+    ? 'The disks were set to keep only what POSIX promises at a power loss. A file system such as ext4 keeps more, and may hide this.'
+    : undefined
 }
 
 export function companionsText({ companions }: ShownFinding): string | undefined {

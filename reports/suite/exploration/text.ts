@@ -9,6 +9,7 @@ import { tryText } from '../try-sentences.ts'
 import {
   bugsText,
   companionsText,
+  diskText,
   explorationHeadline,
   followUpText,
   frequencyText,
@@ -61,6 +62,7 @@ function findingLines(
       companionsText(finding),
       otherWorkloadsText(finding),
       unspecified,
+      diskText(finding),
       bugsText(finding),
       known && `It is listed as known: ${known}`,
     ].flatMap((text) => text ?? []),

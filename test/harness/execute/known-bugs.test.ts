@@ -26,6 +26,10 @@ describe('the warning of known bugs', () => {
       { system: 'rabbitmq', version: '4.0.5' },
       /^rabbitmq 4\.0\.5 has a known bug .*ra#508\)\. Version 4\.2\.5 does not have it\.$/,
     ],
+    [
+      { system: 'rabbitmq', version: '4.2.5', nemesis: 'power', set: ['file-system=posix'] },
+      /new WAL file.* Version 4\.3\.6 /,
+    ],
     [{ system: 'zookeeper', version: '3.9.3', workload: 'register' }, /ZOOKEEPER-4925.* Version 3\.9\.4 /],
     [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],
     [{ system: 'etcd', version: '3.5.12', workload: 'watch' }, /#18089/],
@@ -48,6 +52,7 @@ describe('the warning of known bugs', () => {
     { system: 'rabbitmq' },
     { system: 'rabbitmq', version: '4.0.5', nemesis: 'partition' },
     { system: 'rabbitmq', version: '4.0.5', set: ['queue-type=classic'] },
+    { system: 'rabbitmq', version: '4.2.5', nemesis: 'power' },
     { system: 'kafka' },
     { system: 'kafka', workload: 'log-transactions', nemesis: 'lost-reply' },
     { system: 'kafka', version: '3.9.1', workload: 'log-transactions', nemesis: 'kill' },
