@@ -44,11 +44,11 @@ export const knownBugs: readonly KnownBug[] = [
     crashes: ['crash-cannot-extend-in-ra-range-extend-f66dda'],
   },
   {
-    what: 'a power loss can take confirmed messages, because the name of a new WAL file is not synced',
+    what: 'confirmed messages can be lost with the power, because the names of new log files are not synced',
     isIn: (version) => version === '4.2.5',
     newer: '4.3.6',
     anomalies: ['lost', 'missed', 'committed-entries-differ'],
-    // On ext4, the first sync of the file saves its name too (docs/findings/rabbitmq-power.md).
+    // On ext4, the first sync of a file saves its name too (docs/findings/rabbitmq-power.md).
     needs: {
       functions: ['publish', 'emit'],
       faults: ['power'],

@@ -48,10 +48,13 @@ describe('the analysis of an exploration', () => {
 
   it('says that a finding came on a disk that is stricter than ext4, unless its smallest plan did without that', () => {
     const test = { ...TEST, settings: ['file-system=posix'] }
-    const result = resultOf([drawEntry(1, [LOSS, CRASH], { test })])
+    const findings = [LOSS, CRASH].map((each) => ({ ...each, isAfterStrictLoss: true }))
+    const result = resultOf([drawEntry(1, findings, { test })])
     const [shrunk, whole] = shownIn(result).map((each) => bugReport(each, result.cells[0].exploration))
     const texts = [shrunk, whole, analysisPage(result, result.cells[0]), suiteText(result, 'out/index.html')]
     expect(texts.map((text) => text.includes('POSIX'))).toEqual([false, true, true, true])
+    const alsoOnExt4 = resultOf([drawEntry(1, findings, { test }), drawEntry(2, [CRASH])])
+    expect(suiteText(alsoOnExt4, 'out/index.html')).not.toContain('POSIX')
   })
 
   it('ends the output of the terminal', () => {

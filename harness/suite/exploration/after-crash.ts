@@ -13,24 +13,27 @@ export function isPassedOn(earlier: Crash, later: Crash): boolean {
   const { node, lineNumber, timeNs = Number.NaN } = later.first
   const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
   const isOnSameNodes = node === first.node && Object.keys(later.counts).every((each) => each in counts)
-  const isSameError = error === later.error && (isExitWithoutStack(earlier) || quotesStack(later, earlier))
+  const isSameError = error === later.error && (quotesStack(later, earlier) || repeatsReason(later, earlier))
   return !isOfObservation && isSameError && isOnSameNodes && isSoonAfter
 }
 
-/** A process may call exit with a reason of its own choice. The other processes can then only repeat that reason. */
-function isExitWithoutStack(crash: Crash): boolean {
-  const text = withoutSpaces(crash)
-  const [module] = (crash.frames[0] ?? '').split(':')
-  return text.includes(`exceptionexit:{${crash.error},`) && !text.includes(`[{${module},`)
+/** A process that calls exit passes on no stack, so the later report must have every word of its reason. */
+function repeatsReason(later: Crash, { first }: Crash): boolean {
+  const [before = '', rest = ''] = first.lines.join(' ').split('exception exit:')
+  const [reason = ''] = rest.split(/in function|ancestors:/)
+  // Each line may begin with the time and the process of its own report, and those also stand before the reason.
+  const own = wordsOf(reason).difference(wordsOf(before))
+  return own.size > 0 && own.isSubsetOf(wordsOf(later.first.lines.join(' ')))
+}
+
+function wordsOf(text: string): Set<string> {
+  return new Set(text.match(/\w+/g))
 }
 
 /** A stack that is quoted as a term begins with {module,function,. */
-function quotesStack(later: Crash, { frames: [top] }: Crash): boolean {
-  return top?.includes(':') === true && withoutSpaces(later).includes(`{${top.replace(':', ',')},`)
-}
-
-function withoutSpaces({ first }: Crash): string {
-  return first.lines.join('').replace(/\s/g, '')
+function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
+  const text = first.lines.join('').replace(/\s/g, '')
+  return top?.includes(':') === true && text.includes(`{${top.replace(':', ',')},`)
 }
 
 /**
@@ -54,9 +57,9 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
   return failures.filter((failure) => isOfNode(failure) || isExitWith(crash, failure, record))
 }
 
-/** A record has the time of a crash only on its first node. On another node, the server's last lines and the counts must fit instead. */
+/** A record has the time of a crash only on its first node. Another server must name the error as it ends, and exit once for each report. */
 function isExitWith({ error, counts }: Crash, { code, log }: Doubt, { exits = [] }: RunRecord): boolean {
   if (code !== EXIT || log?.node === undefined) return false
   const unexplained = exits.filter(({ node, excuse }) => node === log.node && excuse === undefined)
-  return unexplained.length <= (counts[log.node] ?? -1) && log.lines.some((line) => line.includes(error))
+  return unexplained.length === counts[log.node] && log.lines.some((line) => line.includes(error))
 }

@@ -120,8 +120,10 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   const alike = seen.filter((each) => !apart.some((runs) => runs.includes(each)))
   const reason = known[knownAs(finding, known) ?? '']
   const { test, subject, command } = run.draw
+  const { isAfterStrictLoss: _, ...shown } = finding
   return {
-    ...finding,
+    ...shown,
+    ...(seen.every((each) => each.finding.isAfterStrictLoss) && { isAfterStrictLoss: true }),
     bugs: bugsIn(alike),
     seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
     firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds.get(finding.name) as number)),

@@ -9,6 +9,7 @@ import { familyIn } from '../../../reports/suspects/fault-steps.ts'
 import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
 import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
+import { FILE_SYSTEM } from '../../contracts/file-system.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
 import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
@@ -29,7 +30,7 @@ import { failureOfRun } from '../judged-run.ts'
 import { EXIT, failuresWith, isPassedOn } from './after-crash.ts'
 
 type Judged = Pick<FinishedRun, 'record' | 'history'>
-type EarlierFault = { readonly type: string; readonly mayExcuse: boolean }
+type EarlierFault = { readonly type: string; readonly mayExcuse: boolean; readonly isStrictLoss: boolean }
 type Symptom = Omit<Occurrence, 'bugs' | 'unspecified' | 'faultsBefore'>
 
 /** The ways in which a system fails to come back, the worst first. */
@@ -67,7 +68,14 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
       const unspecified = whyUnspecified(symptom, before, record, system) ?? overload
       const evidence = clipped(symptom.evidence, EVIDENCE_LENGTH)
       const bugs = bugsOf(symptom.name, record, system)
-      return { ...symptom, evidence, bugs, faultsBefore: before.length, ...(unspecified && { unspecified }) }
+      return {
+        ...symptom,
+        evidence,
+        bugs,
+        faultsBefore: before.length,
+        ...(unspecified && { unspecified }),
+        ...(before.some(({ isStrictLoss }) => isStrictLoss) && { isAfterStrictLoss: true }),
+      }
     })
 }
 
@@ -156,8 +164,10 @@ function faultsBefore({ name, kind }: Symptom, { record, history }: Judged): rea
     kind === 'failure' ? periodOfDoubt(record, { code: name }) : periodOf(record, history, { name, kind, checker: '' })
   // A server must not crash or exit because of what happens to a peer, whatever that is.
   const own = kind === 'crash' || name === EXIT ? period.nodes : undefined
-  return faultsUntil(record, period.toNs).map(({ summary: { type, nodes } }) => ({
+  const strictLosses = record.scenario.settings[FILE_SYSTEM] === 'posix' ? (record.disks?.powerLosses ?? []) : []
+  return faultsUntil(record, period.toNs).map(({ summary: { fault, type, nodes } }) => ({
     type,
+    isStrictLoss: strictLosses.some((loss) => loss.fault === fault),
     mayExcuse: own === undefined || nodes.some((node) => own.includes(node)),
   }))
 }

@@ -98,8 +98,8 @@ export function settingsOf({ followUp, example }: ExplorationFinding): readonly 
 
 /** The user did not choose these rules, and needs to know of them to judge the risk on a real disk. */
 export function diskText(finding: ExplorationFinding): string | undefined {
-  return settingsOf(finding).includes(`${FILE_SYSTEM}=posix`)
-    ? 'The disks were set to keep only what POSIX promises at a power loss. A file system such as ext4 keeps more, and may hide this.'
+  return finding.isAfterStrictLoss && settingsOf(finding).includes(`${FILE_SYSTEM}=posix`)
+    ? 'In each of its draws, it came after a power loss that kept no more than POSIX promises. A file system such as ext4 keeps more, and may hide it.'
     : undefined
 }
 

@@ -28,7 +28,7 @@ describe('the warning of known bugs', () => {
     ],
     [
       { system: 'rabbitmq', version: '4.2.5', nemesis: 'power', set: ['file-system=posix'] },
-      /new WAL file.* Version 4\.3\.6 /,
+      /new log files.* Version 4\.3\.6 /,
     ],
     [{ system: 'zookeeper', version: '3.9.3', workload: 'register' }, /ZOOKEEPER-4925.* Version 3\.9\.4 /],
     [{ system: 'etcd', version: '3.5.2', nemesis: 'kill,pause' }, /known bugs .*#13766.*; .*#20418.* 3\.5\.36 /],

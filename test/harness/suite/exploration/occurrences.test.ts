@@ -94,30 +94,40 @@ describe('the findings of one run', () => {
   })
 
   it.each([
-    ['are one if an exit without a stack is passed on', 'exception exit: {panic,', 1],
-    [
-      'stay apart if the first exit has a stack that the second lacks',
-      "exception exit: {panic,[{log,'-apply/1-fun-0-'",
-      2,
-    ],
-    ['stay apart if the first error was no exit', 'exception error: panic', 2],
-  ])('%s', (_, line, count) => {
+    ['are one if an exit without a stack is passed on', 'exception exit: {panic,{error,torn}}', 1],
+    ['stay apart if the later exit has another reason inside', 'exception exit: {panic,{error,gone}}', 2],
+    ['stay apart if the first exit has a stack that the second lacks', 'exception exit: {panic,[{erlang,hd,1,[]}]}', 2],
+    ['stay apart if the first error was no exit', 'exception error: {panic,{error,torn}}', 2],
+  ])('%s', (_, reason, count) => {
     const [{ first, ...crash }] = crashAt(14, { frames: ['log:apply'] }).found
-    const exit = { ...crash, first: { ...first, lines: [line] } }
-    const place = { timeNs: 15 * S, lineNumber: 90, lines: ['exception exit: {{panic,', ' {gen_server,call,[]}}'] }
+    const own = ['crasher:', reason, 'in function log:apply/2'].map((line) => `14.0 [error] <0.7.0> ${line}`)
+    const exit = { ...crash, first: { ...first, lines: own } }
+    const place = { timeNs: 15 * S, lineNumber: 90, lines: ['exception exit: {{panic,{error,', 'torn}},{gen,call}}'] }
     const later = { ...crash, name: 'crash-panic-in-init-123456', first: { ...first, ...place } }
     expect(namesIn({ crashes: { found: [exit, later] } })).toHaveLength(count)
   })
 
   it.each([
-    ['include the exit of another server that ended with the same crash', 1, 'panic: boom', [NAME]],
-    ['keep that exit apart if its last lines have another error', 1, 'out of memory', [EXITED.code, NAME]],
-    ['keep that exit apart if that server did not have the crash', 0, 'panic: other', [EXITED.code, NAME]],
-  ])('%s', (_, count, line, names) => {
+    ['include the exit of another server that ended with the same crash', 1, 1, 'panic: boom', [NAME]],
+    ['keep that exit apart if its last lines have another error', 1, 1, 'out of memory', [EXITED.code, NAME]],
+    ['keep that exit apart if that server did not have the crash', 0, 1, 'panic: other', [EXITED.code, NAME]],
+    ['keep its exits apart if one came without the crash', 1, 2, 'panic: boom', [EXITED.code, NAME]],
+    ['keep its exits apart if it also survived the crash', 4, 2, 'panic: boom', [EXITED.code, NAME]],
+  ])('%s', (_, reports, exitCount, line, names) => {
     const other = { ...EXITED, sentence: 'n2 exited', log: { node: 'n2', lines: [line] } }
-    const crashes = crashAt(14, { counts: { n1: 1, ...(count > 0 && { n2: count }) } })
-    const exits = [...exitsAt(14.2), { node: 'n2', timeNs: 30 * S }]
+    const crashes = crashAt(14, { counts: { n1: 1, ...(reports > 0 && { n2: reports }) } })
+    const exits = [...exitsAt(14.2), ...Array(exitCount).fill({ node: 'n2', timeNs: 30 * S })]
     expect(namesIn({ ...doubting(EXITED, other), crashes, exits })).toEqual(names)
+  })
+
+  it.each([
+    ['posix', 14, true],
+    ['posix', 1, undefined],
+    ['ext4', 14, undefined],
+  ])('on %s, with a crash at %i s, say whether a strict power loss came before', (rules, seconds, isAfter) => {
+    const power = faultOf('power', 5)
+    const run = { crashes: crashAt(seconds), faults: [power], disks: { powerLosses: [{ fault: power.fault }] } }
+    expect(found(run, { settings: { 'file-system': rules } })[0].isAfterStrictLoss).toBe(isAfter)
   })
 
   it('are one if a crash ended its server, which then stayed down', () => {
