@@ -24,7 +24,7 @@ type Action = { readonly beganNs: number; readonly doneNs: number }
 type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; readonly repeats: boolean; toNs: number }
 
 /** A node that still serves this long after a fault has survived it. */
-const SURVIVED_NS = 5e9
+export const SURVIVED_NS = 5e9
 
 /** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
 export class Causes {

@@ -104,6 +104,16 @@ describe('the cause of an exit', () => {
     expect(causes(story)).toBe(expected)
   })
 
+  it.each([
+    ['is a removal each time that the server answers briefly and stops', 'UP OK EXIT', 0, 'membership'],
+    ['is a removal also after a kill in between', 'UP OK kill[EXIT] UP OK EXIT', 0, 'kill membership'],
+    ['is not a removal if the server then fails', 'UP OK EXIT', 1, '?'],
+    ['is not a removal if the server has worked since', 'UP LATER OK EXIT', 0, '?'],
+  ])('%s', (_, story, code, expected) => {
+    const event = { ending: { how: `exit code ${code}` } }
+    expect(causes(`OK remove add EXIT ${story}`, { event })).toBe(`membership ${expected}`)
+  })
+
   it('is a kill even if the clock of the engine dates the exit before it', () => {
     expect(causes('LATER kill[EXIT]', { event: { agoNs: 5e9 } })).toBe('kill')
   })
