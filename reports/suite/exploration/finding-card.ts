@@ -18,7 +18,6 @@ import {
   frequencyText,
   minutesText,
   type ShownFinding,
-  settingsOf,
   testText,
 } from './sentences.ts'
 
@@ -55,7 +54,8 @@ export function findingCard(
 
 function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content {
   const { rows, seeds, example, followUp, firstAfterSeconds, unspecified, known, otherWorkloads = [] } = finding
-  const settings = settingsOf(finding)
+  const { smallest } = followUp ?? {}
+  const settings = smallest?.settings ?? example.test.settings
   const often = `${frequencyText(finding, exploration)} (${seedLabel(seeds)}), first after ${minutesText(firstAfterSeconds)} of runs.`
   const ofVersion = example.subject === exploration.subject ? '' : ` It ran on ${example.subject}.`
   const all: readonly (readonly [string, Content])[] = [

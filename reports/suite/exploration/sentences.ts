@@ -1,5 +1,4 @@
 /** Words the results of an exploration, in the same way for the terminal, the page, JUnit and the drafts of bug reports. */
-import { FILE_SYSTEM } from '../../../harness/contracts/file-system.ts'
 import { isSweep } from '../../../harness/core/plan/log-points.ts'
 import {
   counts,
@@ -91,14 +90,9 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
 }
 
-/** Returns the drawn settings of the smallest plan, or else those of the example. */
-export function settingsOf({ followUp, example }: ExplorationFinding): readonly string[] {
-  return followUp?.smallest?.settings ?? example.test.settings
-}
-
-/** The user did not choose these rules, and needs to know of them to judge the risk on a real disk. */
-export function diskText(finding: ExplorationFinding): string | undefined {
-  return finding.isAfterStrictLoss && settingsOf(finding).includes(`${FILE_SYSTEM}=posix`)
+/** A reader needs to know of these rules to judge the risk on a real disk. */
+export function diskText({ isAfterStrictLoss }: ExplorationFinding): string | undefined {
+  return isAfterStrictLoss
     ? 'In each of its draws, it came after a power loss that kept no more than POSIX promises. A file system such as ext4 keeps more, and may hide it.'
     : undefined
 }
