@@ -44,7 +44,7 @@ export const knownBugs: readonly KnownBug[] = [
     crashes: ['crash-cannot-extend-in-ra-range-extend-f66dda'],
   },
   {
-    what: 'confirmed messages can be lost with the power, because the names of new log files are not synced',
+    what: 'a power loss can delete confirmed messages, because the names of new log files are not synced',
     isIn: (version) => version === '4.2.5',
     newer: '4.3.6',
     anomalies: ['lost', 'missed', 'committed-entries-differ'],

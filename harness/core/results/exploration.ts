@@ -75,7 +75,7 @@ const occurrenceSchema = v.object({
   unspecified: v.exactOptional(v.string()),
   /** The crash is in code that ordeal calls only to observe the cluster, so it fails nothing. */
   isOfObservation: v.exactOptional(v.literal(true)),
-  /** It came after a power loss on disks that keep only what POSIX promises. */
+  /** The finding came after a power loss on disks that keep only what POSIX promises. */
   isAfterStrictLoss: v.exactOptional(v.literal(true)),
   /** The bugs of the system's list that have this symptom. */
   bugs: texts,

@@ -2,8 +2,8 @@
 import type { Crash } from '../../core/crash.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
 import type { RunRecord } from '../../core/results/record.ts'
+import { EXITED } from '../../core/results/script-record.ts'
 
-export const EXIT = 'unexpected-exit'
 /** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
 const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
 
@@ -21,7 +21,7 @@ export function isPassedOn(earlier: Crash, later: Crash): boolean {
 function repeatsReason(later: Crash, { first }: Crash): boolean {
   const [before = '', rest = ''] = first.lines.join(' ').split('exception exit:')
   const [reason = ''] = rest.split(/in function|ancestors:/)
-  // Each line may begin with the time and the process of its own report, and those also stand before the reason.
+  // A log repeats the time and the process id on each line of a report. They differ in the later report, so their words are left out.
   const own = wordsOf(reason).difference(wordsOf(before))
   return own.size > 0 && own.isSubsetOf(wordsOf(later.first.lines.join(' ')))
 }
@@ -38,7 +38,7 @@ function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
 
 /**
  * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
- * A crash has a name that tells bugs apart, which they lack.
+ * The exits of other servers with the same crash are included. A crash has a name that tells bugs apart, which these failures lack.
  */
 export function failuresWith(crash: Crash, failures: readonly Doubt[], record: RunRecord): readonly Doubt[] {
   const { exits = [], timings } = record
@@ -53,13 +53,16 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
   const last = later.at(-1) ?? next
   const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
   const isOfNode = ({ code, sentence }: Doubt): boolean =>
-    (stayedDown || code === EXIT) && sentence.split(/[^\w-]+/).includes(node)
+    (stayedDown || code === EXITED) && sentence.split(/[^\w-]+/).includes(node)
   return failures.filter((failure) => isOfNode(failure) || isExitWith(crash, failure, record))
 }
 
-/** A record has the time of a crash only on its first node. Another server must name the error as it ends, and exit once for each report. */
+/**
+ * Returns true if the crash also ended another server. A record has the time of a crash only for its first node, so the other server's
+ * last lines must name the error instead, and it must have exited as often as it logged the crash.
+ */
 function isExitWith({ error, counts }: Crash, { code, log }: Doubt, { exits = [] }: RunRecord): boolean {
-  if (code !== EXIT || log?.node === undefined) return false
+  if (code !== EXITED || log?.node === undefined) return false
   const unexplained = exits.filter(({ node, excuse }) => node === log.node && excuse === undefined)
   return unexplained.length === counts[log.node] && log.lines.some((line) => line.includes(error))
 }

@@ -135,7 +135,7 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   }
 }
 
-/** Returns false also if shrinking has shown that the finding does not need the rules that its seed drew. */
+/** Returns true if the finding came after a power loss with `file-system=posix`, unless shrinking has shown it without that setting. */
 function mayNeedStrictDisks({ finding, run }: Seen): boolean {
   const strict = `${FILE_SYSTEM}=posix`
   const wasDropped =

@@ -9,7 +9,7 @@ import { familyIn } from '../../../reports/suspects/fault-steps.ts'
 import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
 import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
-import { FILE_SYSTEM } from '../../contracts/file-system.ts'
+import { fileSystemOf } from '../../contracts/file-system.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
 import { type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
@@ -22,15 +22,16 @@ import { overloadWarnings } from '../../core/results/finding.ts'
 import { consequencesOfLoss } from '../../core/results/lead-anomaly.ts'
 import { longestFaultMs } from '../../core/results/longest-fault.ts'
 import type { RunRecord } from '../../core/results/record.ts'
+import { EXITED } from '../../core/results/script-record.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import { bugsWithSymptom } from '../../execute/known-bugs.ts'
 import { periodOf } from '../../execute/shrink/suspects.ts'
 import { isUnpromised } from '../../scenario/exploration/promised-faults.ts'
 import { failureOfRun } from '../judged-run.ts'
-import { EXIT, failuresWith, isPassedOn } from './after-crash.ts'
+import { failuresWith, isPassedOn } from './after-crash.ts'
 
 type Judged = Pick<FinishedRun, 'record' | 'history'>
-type EarlierFault = { readonly type: string; readonly mayExcuse: boolean; readonly isStrictLoss: boolean }
+type EarlierFault = { readonly fault: number; readonly type: string; readonly mayExcuse: boolean }
 type Symptom = Omit<Occurrence, 'bugs' | 'unspecified' | 'faultsBefore'>
 
 /** The ways in which a system fails to come back, the worst first. */
@@ -54,7 +55,7 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
     .map((crash) => ({ crash, fatal: failuresWith(crash, failures, record) }))
   const unexplained = failures.filter((failure) => !crashes.some(({ fatal }) => fatal.includes(failure)))
   // All failures but an exit are signs that the system did not come back.
-  const alike = Map.groupBy(unexplained, ({ code }) => code === EXIT).values()
+  const alike = Map.groupBy(unexplained, ({ code }) => code === EXITED).values()
   const symptoms = [
     ...anomaliesOf(run),
     ...alike.map((same) => ofFailures(same, record)),
@@ -74,7 +75,7 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
         bugs,
         faultsBefore: before.length,
         ...(unspecified && { unspecified }),
-        ...(before.some(({ isStrictLoss }) => isStrictLoss) && { isAfterStrictLoss: true }),
+        ...(hasStrictLoss(before, record, system) && { isAfterStrictLoss: true }),
       }
     })
 }
@@ -163,13 +164,18 @@ function faultsBefore({ name, kind }: Symptom, { record, history }: Judged): rea
   const period =
     kind === 'failure' ? periodOfDoubt(record, { code: name }) : periodOf(record, history, { name, kind, checker: '' })
   // A server must not crash or exit because of what happens to a peer, whatever that is.
-  const own = kind === 'crash' || name === EXIT ? period.nodes : undefined
-  const strictLosses = record.scenario.settings[FILE_SYSTEM] === 'posix' ? (record.disks?.powerLosses ?? []) : []
+  const own = kind === 'crash' || name === EXITED ? period.nodes : undefined
   return faultsUntil(record, period.toNs).map(({ summary: { fault, type, nodes } }) => ({
+    fault,
     type,
-    isStrictLoss: strictLosses.some((loss) => loss.fault === fault),
     mayExcuse: own === undefined || nodes.some((node) => own.includes(node)),
   }))
+}
+
+/** Returns true if one of the faults cut the power of disks that keep only what POSIX promises. */
+function hasStrictLoss(faults: readonly EarlierFault[], { scenario, disks }: RunRecord, system: System): boolean {
+  if (fileSystemOf(system, scenario.settings) !== 'posix') return false
+  return faults.some(({ fault }) => disks?.powerLosses?.some((loss) => loss.fault === fault))
 }
 
 /** An unspecified fault that came before the finding may have caused it. Only a run without that fault can rule this out. */

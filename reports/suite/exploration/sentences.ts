@@ -90,7 +90,7 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
 }
 
-/** A reader needs to know of these rules to judge the risk on a real disk. */
+/** Says so if a finding came only on disks that lose more than ext4, because its risk on a real disk may then be lower. */
 export function diskText({ isAfterStrictLoss }: ExplorationFinding): string | undefined {
   return isAfterStrictLoss
     ? 'In each of its draws, it came after a power loss that kept no more than POSIX promises. A file system such as ext4 keeps more, and may hide it.'
