@@ -14,6 +14,8 @@ import type { Fired } from './triggers.ts'
 
 type Trapped = Extract<Trigger, { readonly on: 'file' | 'log' }>
 
+/** The file system releases a call after this time at the latest. */
+const CALL_HELD_NS = 10e9
 const HOLD_EXAMPLE = 'Write `{ when: { log: election won }, hold: it, for: 4s }`.'
 
 export function needsTrap(trigger: Trigger): trigger is Trapped {
@@ -78,14 +80,22 @@ function patternOf({ pattern, flags }: Trigger & { readonly on: 'log' }): Pick<H
   return { pattern, ...(flags && { flags }) }
 }
 
-/** Returns the step's trigger, which a `hold` makes exact. Throws Mistake if the step would keep a thread waiting without a fault. */
+/** Returns the step's trigger, which a `hold` makes exact. Throws Mistake if the step cannot act while the thread waits. */
 export function triggerOf(
   { action, afterNs = 0 }: PlanStep,
   when: Trigger,
   familyOf: (type: string) => FaultFamily | undefined,
 ): Trigger {
+  const family = action.do === 'fault' ? familyOf(action.family) : undefined
+  // The kernel cannot freeze a thread that waits for the file system.
+  const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
+  if (when.on === 'file' && freezes && action.do === 'fault' && action.nodes === IT && afterNs < CALL_HELD_NS)
+    throw new Mistake(
+      `'${action.family}' cannot freeze a server while its call on a file is held`,
+      'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
+    )
   if (when.on !== 'log') return when
-  const isHold = action.do === 'fault' && familyOf(action.family)?.needs.includes('lines') === true
+  const isHold = action.do === 'fault' && family?.needs.includes('lines') === true
   if (!isHold && when.isExact !== true) return when
   if (afterNs > 0)
     throw new Mistake(

@@ -1,4 +1,5 @@
 /** Describes one case of an anomaly, so that a reader can check it. */
+import { TAKES } from '../../harness/core/outages/requests.ts'
 import { spelledOut } from '../../harness/core/plain-words.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
@@ -49,9 +50,11 @@ function contradictionText(key: string | undefined, contradiction: Contradiction
   return `${subject}: ${known}. ${seen}${looksOlder || namesRevisions ? '' : proof}.`
 }
 
-function sentenceOf({ results, scenario }: RunRecord, anomaly: Anomaly): string {
+function sentenceOf({ results, scenario, counts }: RunRecord, anomaly: Anomaly): string {
   const isOfMonitor = results.some(({ isMonitor, anomalies }) => isMonitor && anomalies.includes(anomaly))
-  const noun = knownSystem(scenario.system)?.logNoun ?? 'log'
+  // A queue has a log too, but the system's word is that for a log which clients read.
+  const hasQueues = Object.keys(counts.byFunction).some((f) => TAKES.test(f))
+  const noun = hasQueues ? 'queue' : (knownSystem(scenario.system)?.logNoun ?? 'log')
   const sentence = isOfMonitor ? spelledOut(anomaly.sentence) : anomaly.sentence.replace(/^log(?= ')/, noun)
   return asSentence(clipped(sentence, LONGEST_SENTENCE))
 }

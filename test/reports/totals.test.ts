@@ -166,6 +166,15 @@ describe('the first screen', () => {
     expect(record.results[0].lostAtMs).toEqual({ 300: 1, 500: 1 })
   })
 
+  it.each([
+    ['poll', "Stream 'k0'"],
+    ['consume', "Queue 'k0'"],
+  ])("names RabbitMQ's log after what the clients did, which was to %s", (f, subject) => {
+    const counts = { ...record.counts, byFunction: { [f]: record.counts.byFunction.send } }
+    const own = { ...record, counts, scenario: { ...record.scenario, system: 'rabbitmq' } }
+    expect(textReport(own, history, { colour: false })).toContain(subject)
+  })
+
   it('omits the consequences of a loss, which expectations and --verbose still see', () => {
     expect(findingsOf(record)).toHaveLength(1)
     expect(textReport(record, history, { colour: false })).not.toContain('nonmonotonic-send')

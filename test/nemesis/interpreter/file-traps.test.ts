@@ -48,6 +48,18 @@ describe('a step that waits for a call on a file', () => {
     ])
   })
 
+  it('is refused before it runs if it would pause the server whose call it holds', async () => {
+    await expect(staged([{ when, pause: 'it', for: '1s' }])).rejects.toMatchObject({
+      code: 'PLAN_MISTAKE',
+      message: expect.stringContaining("'pause' cannot freeze a server while its call on a file is held"),
+    })
+  })
+
+  it('may pause another server', async () => {
+    const run = await staged([{ when: { ...when, node: 'n1' }, pause: 'n2' }], { events: { 100: call('n1', 0) } })
+    expect(run.done).toEqual(['0 trap n1', '100 pause n2', '100 release n1'])
+  })
+
   it('is written as it was read', () => {
     expect(planText(plan([{ when: { file: 'db', node: 'n1' }, power: 'it' }]))).toContain(
       'when: { file: db, call: write, moment: before, nodes: [n1] }',
