@@ -1,5 +1,5 @@
 /** Runs the cells of one shard of a suite. */
-import { readdirSync, rmSync } from 'node:fs'
+import { readdirSync, rmdirSync, rmSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '../../reports/format.ts'
@@ -287,9 +287,11 @@ function entryOfError(error: unknown): Omit<Extract<JournalEntry, { readonly err
 
 /**
  * Removes the `latest` symlinks from a shard's folder and its subfolders. They may point to a run that was deleted, and
- * CI tools that upload artifacts follow symlinks.
+ * CI tools that upload artifacts follow symlinks. A subfolder whose runs were all deleted is removed too.
  */
-export function removeLatestLinks(directory: string): void {
-  const folders = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-  for (const { name } of [{ name: '.' }, ...folders]) rmSync(join(directory, name, 'latest'), { force: true })
+export function tidyShardFolder(directory: string): void {
+  const entries = readdirSync(directory, { withFileTypes: true })
+  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(directory, name))
+  for (const folder of [directory, ...folders]) rmSync(join(folder, 'latest'), { force: true })
+  for (const folder of folders) if (readdirSync(folder).length === 0) rmdirSync(folder)
 }

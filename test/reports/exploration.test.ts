@@ -67,6 +67,7 @@ describe('the analysis of an exploration', () => {
       ordeal run out/a/run-1/shrunk/1
   2   Seen: crash-panic-abcdef
       crash-panic-abcdef: 1 of 4 draws; did not come again in 4 tries
+      Each of its draws also showed lost-write, so the two may be one bug.
       ordeal run out/a/run-1
   unspecified    Seen: stale-read (stale-read), in 1 of 4 draws. The promises do
                  not cover disk.
@@ -116,6 +117,14 @@ describe('the analysis of an exploration', () => {
     expect(namesIn(pair, pair)).toEqual([['not-recovered', 1]])
     expect(namesIn(pair)).toHaveLength(2)
     expect(namesIn(pair, pair, [pair[1]])).toHaveLength(2)
+  })
+
+  it('names a worse finding only if that came in every draw of the lesser one', () => {
+    const sentence = 'Each of its draws also showed lost-write, so the two may be one bug.'
+    expect(suiteText(RESULT, 'index.html').replace(/\s+/g, ' ').split(sentence)).toHaveLength(2)
+    expect(analysisPage(RESULT, RESULT.cells[0])).toContain(sentence)
+    const apart = resultOf([...ENTRIES, drawEntry(5, [CRASH])])
+    expect(analysisPage(apart, apart.cells[0])).not.toContain('Each of its draws also showed')
   })
 
   it('gives every finding of a run to JUnit, the summary and the annotations', () => {

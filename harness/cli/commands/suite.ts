@@ -20,7 +20,7 @@ import { excusedBy } from '../../suite/baseline.ts'
 import { appendToJournal, beginJournal, type Preamble, readJournals, type SuiteOutline } from '../../suite/journal.ts'
 import type { CellRun } from '../../suite/judged-run.ts'
 import { removeReports } from '../../suite/result-files.ts'
-import { type RunTask, removeLatestLinks, runHere, runShard } from '../../suite/run-suite.ts'
+import { type RunTask, runHere, runShard, tidyShardFolder } from '../../suite/run-suite.ts'
 import { type ScheduleOptions, Scheduler } from '../../suite/scheduler.ts'
 import { SEED_COUNT } from '../../suite/seeds.ts'
 import { requiredRuns, shardOf } from '../../suite/shard.ts'
@@ -73,7 +73,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     `suite ${plan.name}${only ? `, shard ${shardText(shard)}` : ''}: ${counted(share.length, 'cell')}, in ${displayPath(directory)}`,
   )
   const report = () => {
-    removeLatestLinks(directory)
+    tidyShardFolder(directory)
     const [journal] = readJournals([directory])
     invariant(journal !== undefined, 'the journal of a running suite is there')
     return publish([journal], baseline, { ...options, out }, only)

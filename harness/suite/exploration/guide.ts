@@ -77,7 +77,10 @@ export class ExplorationGuide implements Guide {
     return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs), found }
   }
 
-  /** Returns the findings that await their follow-up, the worst first, each with the kept run that had the fewest faults before it. */
+  /**
+   * Returns the findings that await their follow-up, the worst first, each with the kept run that had the fewest faults before it.
+   * The further findings of a run that has had a follow-up come later, because they are often the same bug.
+   */
   #pending(): readonly { readonly run: DrawnRun; readonly finding: Occurrence }[] {
     const { scope, known = {} } = this.#parts
     const isOpen = (finding: Occurrence): boolean =>
@@ -92,6 +95,7 @@ export class ExplorationGuide implements Guide {
       .sort(
         (a, b) =>
           Number(counts(b.finding, scope)) - Number(counts(a.finding, scope)) ||
+          Number(a.run.draw.followedUp !== undefined) - Number(b.run.draw.followedUp !== undefined) ||
           a.finding.rank - b.finding.rank ||
           a.finding.faultsBefore - b.finding.faultsBefore,
       )

@@ -13,8 +13,12 @@ import {
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
 
-/** `companions` are the lesser findings that came in exactly the same runs. */
-export type ShownFinding = ExplorationFinding & { readonly companions: readonly ExplorationFinding[] }
+export type ShownFinding = ExplorationFinding & {
+  /** The lesser findings that came in exactly the same runs. */
+  readonly companions: readonly ExplorationFinding[]
+  /** The name of the first finding above it that came in all its draws. */
+  readonly cameWith: string | undefined
+}
 
 /** The findings in the groups in which they are shown. Only the first can fail an exploration. */
 export type FindingGroups = {
@@ -22,6 +26,7 @@ export type FindingGroups = {
 }
 
 export function groupsOf(exploration: ExplorationResult): FindingGroups {
+  const { findings } = exploration
   const groupOf = (finding: ExplorationFinding): keyof FindingGroups =>
     counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified'
   // Symptoms that came several times, and never apart, are shown as one finding. A crash has a name of its own, so it stays apart.
@@ -29,8 +34,12 @@ export function groupsOf(exploration: ExplorationResult): FindingGroups {
     !isNamedBySymptom(each) || each.seeds.length < 2
       ? each.name
       : [each.seeds, each.isFailing, each.known, groupOf(each)].join()
-  const shown = [...Map.groupBy(exploration.findings, keyOf).values()].flatMap(([worst, ...companions]) =>
-    worst ? { ...worst, companions } : [],
+  const cameWith = (finding: ExplorationFinding): string | undefined =>
+    findings
+      .slice(0, findings.indexOf(finding))
+      .find((above) => counts(above, exploration) && new Set(finding.seeds).isSubsetOf(new Set(above.seeds)))?.name
+  const shown = [...Map.groupBy(findings, keyOf).values()].flatMap(([worst, ...companions]) =>
+    worst ? { ...worst, companions, cameWith: worst.isOfObservation ? undefined : cameWith(worst) } : [],
   )
   return { counting: [], unspecified: [], ofObservation: [], ...Object.groupBy(shown, groupOf) }
 }
@@ -97,9 +106,13 @@ export function diskText({ isAfterStrictLoss }: ExplorationFinding): string | un
     : undefined
 }
 
-export function companionsText({ companions }: ShownFinding): string | undefined {
+export function companionsText({ companions, cameWith }: ShownFinding): string | undefined {
   const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
-  return others.length === 0 ? undefined : `The same runs, and no others, also showed this: ${others.join(' ')}`
+  const sentences = [
+    ...(others.length === 0 ? [] : ['The same runs, and no others, also showed this:', ...others]),
+    ...(cameWith === undefined ? [] : [`Each of its draws also showed ${cameWith}, so the two may be one bug.`]),
+  ]
+  return sentences.join(' ') || undefined
 }
 
 export function otherWorkloadsText({ otherWorkloads }: ExplorationFinding): string | undefined {

@@ -87,6 +87,12 @@ describe('the follow-ups of an exploration', () => {
     expect(guide.nextFollowUp(60 * MINUTE, 120 * MINUTE).finding).toBe('b')
   })
 
+  it('go to a run that has had none, before the further findings of another', () => {
+    const ofDraws = [[finding('crash-a', { rank: 1 }), finding('crash-b', { rank: 2 })], [finding('c', { rank: 3 })]]
+    const { followUps } = explored(120 * MINUTE, (seed) => ofDraws[seed] ?? [])
+    expect(followUps.map((each) => each.finding)).toEqual(['crash-a', 'c', 'crash-b'])
+  })
+
   it('leave out known findings and crashes of observation', () => {
     const findings = [finding('a'), finding('crash-b', { isOfObservation: true })]
     expect(explored(60 * MINUTE, () => findings, { known: { a: 'a link' } }).followUps).toEqual([])
