@@ -29,6 +29,8 @@ export type WatchedEvent = {
   readonly thread?: ServerThread
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
+  /** An exit has this if ordeal was removing the node from the cluster, or had not yet made it a voter again. */
+  readonly isNoVoter?: true
   readonly ending?: ExitDetails
 }
 

@@ -24,7 +24,7 @@ type Action = { readonly beganNs: number; readonly doneNs: number }
 type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; readonly repeats: boolean; toNs: number }
 
 /** A node that still serves this long after a fault has survived it. */
-export const SURVIVED_NS = 5e9
+const SURVIVED_NS = 5e9
 
 /** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
 export class Causes {
@@ -78,7 +78,8 @@ export class Causes {
   }
 
   #excuseOf(step: PortStep, isHit: boolean): Strain['excuse'] | undefined {
-    if (step.do === 'members') return isHit ? undefined : 'membership'
+    // A real cluster changes its members in the background, so it says with each exit whether the node was a voter.
+    if (step.do === 'members') return isHit || this.#rules.isReal ? undefined : 'membership'
     const isPause = step.do === 'pause' || (step.port === 'lines' && step.do === 'hold')
     const isCutOff = isPause ? isHit : nodesCutBy(step).includes(this.#node)
     if (this.#rules.exitsWhenCutOff && isCutOff) return 'partition'

@@ -12,7 +12,7 @@ import type { Excuse } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
 import { isApplication, type WatchedServers } from './applications.ts'
 import { type CaughtUp, catchUp } from './catch-up.ts'
-import { Causes, type Life, SURVIVED_NS } from './causes.ts'
+import { Causes, type Life } from './causes.ts'
 import { CrashWatch } from './crash-watch.ts'
 import { Restarts } from './restarts.ts'
 import { type Exit, type ServerFindings, serverFindings } from './server-findings.ts'
@@ -149,19 +149,14 @@ export class ServerWatch {
     // A server that a fault has brought down may also fail to start, until it has served again.
     let lasting: Excuse | undefined
     return lives.map((life) => {
-      const own = causes.take(life)
-      if (life.wasServing && !(lasting === 'membership' && mayStillBeRemoved(life, own === 'kill'))) lasting = undefined
-      const fault = own ?? lasting
+      if (life.wasServing) lasting = undefined
+      const fault = causes.take(life) ?? lasting
       if (fault !== 'kill') lasting = fault
       const byPolicy = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
-      return { ...life, cause: fault ?? byPolicy ?? always, wasCutOff: ifDeclared.take(life) === 'partition' }
+      const cause = life.isNoVoter && fault !== 'kill' ? 'membership' : (fault ?? byPolicy ?? always)
+      return { ...life, cause, wasCutOff: ifDeclared.take(life) === 'partition' }
     })
   }
-}
-
-/** Another fault may start a removed server on its old data. It then answers until it learns of its removal again, and stops without an error. */
-function mayStillBeRemoved({ startNs, exitNs, ending }: Life & WatchedEvent, wasKilled: boolean): boolean {
-  return exitNs - startNs < SURVIVED_NS && (wasKilled || ending?.how === 'exit code 0')
 }
 
 /** A request that names a node does not prove that it serves, because a client may turn to another node. So the node is asked too. */

@@ -6,6 +6,7 @@ import type { Exec } from '../../../contracts/administration.ts'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'
+import type { WatchCluster } from '../../../contracts/watch.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { execIn } from '../exec.ts'
 import type { DockerNode, NodeSetting } from '../node.ts'
@@ -80,10 +81,11 @@ export class Administrator {
   }
 
   #withMembers(
-    { ready, saveRaftLogs }: AsyncCluster,
+    { ready, saveRaftLogs, watch }: AsyncCluster,
     members: MembersPort,
-  ): Pick<AsyncCluster, 'ready' | 'saveRaftLogs'> {
+  ): Pick<AsyncCluster, 'ready' | 'saveRaftLogs' | 'watch'> {
     return {
+      ...(watch && { watch: markingNoVoters(watch, members) }),
       async ready(deadlineMs, limitMs) {
         const reason = await members.settle(deadlineMs)
         if (reason !== undefined) throw new EnvironmentError('NOT_READY', reason)
@@ -101,6 +103,14 @@ export class Administrator {
       }),
     }
   }
+}
+
+function markingNoVoters(watch: WatchCluster, members: MembersPort): WatchCluster {
+  return (watched, notify) =>
+    watch(watched, (event) => {
+      const atMs = performance.now() - (event.agoNs ?? 0) / 1e6
+      notify(watched.on === 'exit' && members.wasNoVoter(event.node, atMs) ? { ...event, isNoVoter: true } : event)
+    })
 }
 
 function serverOf(

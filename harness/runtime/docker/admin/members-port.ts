@@ -26,6 +26,8 @@ export class MembersPort {
   readonly #servers: NodeServers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
+  /** For each node, the latest period from the request for its removal until it was a voter again. */
+  readonly #absences = new Map<string, { readonly fromMs: number; toMs: number }>()
   #wanted: readonly string[]
   /** The members as the cluster last reported them. */
   #members: readonly Member[] | undefined
@@ -50,6 +52,15 @@ export class MembersPort {
   /** Returns true if the node's server is no longer part of the cluster. */
   isRemoved(name: string): boolean {
     return this.#cluster.keepsServers !== true && this.#members?.every(({ node }) => node !== name) === true
+  }
+
+  /**
+   * Returns true if the node's server was expected to stop at this time of `performance.now()`. A removed server stops after each start,
+   * even before the removal is confirmed, and a learner may be refused.
+   */
+  wasNoVoter(name: string, atMs: number): boolean {
+    const absence = this.#absences.get(name)
+    return absence !== undefined && absence.fromMs <= atMs && atMs < absence.toMs
   }
 
   async perform(step: Extract<PortStep, { port: 'admin' }>): Promise<void> {
@@ -134,9 +145,16 @@ export class MembersPort {
       return this.#cluster.addLearner(absent)
     }
     const leaving = members.find(({ node }) => !this.#wanted.includes(node))
-    if (this.joining.length === 0) return leaving === undefined ? members : this.#cluster.remove(leaving)
+    if (this.joining.length === 0) return leaving === undefined ? members : this.#removeVoter(leaving)
     this.#lastError = `${this.joining.join(', ')} must join first, but another fault keeps the server down`
     return members
+  }
+
+  #removeVoter(voter: Member): Promise<readonly Member[]> {
+    const fromMs = performance.now()
+    if (this.#cluster.keepsServers !== true && !this.wasNoVoter(voter.node, fromMs))
+      this.#absences.set(voter.node, { fromMs, toMs: Infinity })
+    return this.#cluster.remove(voter)
   }
 
   async #advance(learner: Member, members: readonly Member[]): Promise<readonly Member[]> {
@@ -157,6 +175,9 @@ export class MembersPort {
   #note(members: readonly Member[]): readonly Member[] {
     this.#changes.push(...changesBetween(this.#members ?? members, members))
     this.#members = members
+    for (const [name, absence] of this.#absences)
+      if (this.#wanted.includes(name) && !this.joining.includes(name))
+        absence.toMs = Math.min(absence.toMs, performance.now())
     return members
   }
 }

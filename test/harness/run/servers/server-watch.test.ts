@@ -37,8 +37,8 @@ const STEPS = {
 }
 
 /** Tells the watch a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
-function watchAfter(story, { scenario = {}, system = {}, event = {} } = {}) {
-  const log = new ServerWatch({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], true)
+function watchAfter(story, { scenario = {}, system = {}, event = {}, isReal = true } = {}) {
+  const log = new ServerWatch({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], isReal)
   const [watchers, tasks] = [{}, []]
   let nowNs = 0
   log.begin({
@@ -48,6 +48,7 @@ function watchAfter(story, { scenario = {}, system = {}, event = {} } = {}) {
   })
   const events = {
     EXIT: () => watchers.exit({ node: 'n1', ...event }),
+    LEFT: () => watchers.exit({ node: 'n1', isNoVoter: true }),
     UP: () => watchers.start({ node: 'n1', ...event }),
     OK: () => log.noteOp({ type: 'ok', process: 0, node: 'n1', time: nowNs }),
     READY: () => Array.from({ length: 3 }, () => tasks.at(-1).next({})),
@@ -97,21 +98,22 @@ describe('the cause of an exit', () => {
     ],
     ['is its monotonic clock', 'drift LATER OK EXIT', 'clock'],
     ['is not a clock that has long been right', 'drift steady LATER OK EXIT', '?'],
-    ['is a removal, even if the node rejoins late', 'OK remove add LATER EXIT UP EXIT', 'membership membership'],
-    ['is not a removal that it has come back from', 'remove add LATER OK EXIT', '?'],
+    [
+      'is a removal for as long as the node is no voter',
+      'OK remove add LATER OK LEFT UP OK kill[LEFT] start[UP] LATER OK LEFT',
+      'membership kill membership',
+    ],
+    ['is not a removal once the node votes again', 'remove add LEFT UP kill[EXIT] start[UP] EXIT', 'membership kill ?'],
+    ['is not the removal of a replica, whose server should go on', 'remove EXIT add', '?'],
     ['is not sought after the end of the run', 'END EXIT', ''],
   ])('%s', (_, story, expected) => {
     expect(causes(story)).toBe(expected)
   })
 
-  it.each([
-    ['is a removal each time that the server answers briefly and stops', 'UP OK EXIT', 0, 'membership'],
-    ['is a removal also after a kill in between', 'UP OK kill[EXIT] UP OK EXIT', 0, 'kill membership'],
-    ['is not a removal if the server then fails', 'UP OK EXIT', 1, '?'],
-    ['is not a removal if the server has worked since', 'UP LATER OK EXIT', 0, '?'],
-  ])('%s', (_, story, code, expected) => {
-    const event = { ending: { how: `exit code ${code}` } }
-    expect(causes(`OK remove add EXIT ${story}`, { event })).toBe(`membership ${expected}`)
+  it('is a removal in a simulation, until the node has come back', () => {
+    const simulated = (story) => causes(story, { isReal: false })
+    expect(simulated('OK remove add LATER EXIT UP EXIT')).toBe('membership membership')
+    expect(simulated('remove add LATER OK EXIT')).toBe('?')
   })
 
   it('is a kill even if the clock of the engine dates the exit before it', () => {
