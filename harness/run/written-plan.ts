@@ -143,14 +143,19 @@ function fieldsOf(op: FaultOp | undefined): Fields {
 function faultsOfMain(history: History): { readonly faults: readonly Ops[]; readonly mainNs: number } {
   const faults = new Map<number, Ops>()
   let mainNs = 0
+  let isMain = true
   for (const op of nemesisOps(history)) {
-    mainNs = op.time
-    if (isPhaseOp(op) && op.value.phase !== 'main') break
+    if (isMain) mainNs = op.time
+    if (isPhaseOp(op) && op.value.phase !== 'main') isMain = false
     if (!isFaultOp(op)) continue
     const { fault, phase } = op.value
     const ops = faults.get(fault)
-    if (phase === 'planned') faults.set(fault, { planned: op })
-    else if (ops !== undefined && (phase === 'applied' || phase === 'healed')) ops[phase] = op
+    if (phase === 'planned' && isMain) faults.set(fault, { planned: op })
+    // A slow fault, such as an upgrade, may report its nodes only after the main phase.
+    else if (ops !== undefined && (phase === 'applied' || (phase === 'healed' && isMain))) ops[phase] = op
   }
-  return { faults: [...faults.values()], mainNs }
+  // Only a random fault can be written without nodes, as one that was skipped.
+  const canBeWritten = ({ planned, applied }: Ops): boolean =>
+    applied !== undefined || planned.value.target !== PLAN_TARGET
+  return { faults: [...faults.values()].filter(canBeWritten), mainNs }
 }
