@@ -37,6 +37,8 @@ export type Crash = {
     readonly lineNumber: number
     readonly lines: readonly string[]
   }
+  /** The time of the earliest report on each other node, if it has one. */
+  readonly firstOnOthersNs?: { readonly [node: string]: number }
   /** The lines match a pattern with which the user's definition or compose file fails a run. */
   readonly isOfPattern?: true
   /** The crash is in a part of the server that ordeal calls only to observe the cluster, so it fails nothing. */

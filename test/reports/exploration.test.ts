@@ -46,9 +46,9 @@ describe('the analysis of an exploration', () => {
     expect(analysisPage(result, result.cells[0])).toContain('The power failed.')
   })
 
-  it('says that a finding came on a disk that is stricter than ext4, unless its smallest plan did without that', () => {
+  it('says that a finding came on a disk that is stricter than ext4, if all its runs did', () => {
     const test = { ...TEST, settings: ['file-system=posix'] }
-    const findings = [LOSS, CRASH].map((each) => ({ ...each, isAfterStrictLoss: true }))
+    const findings = [LOSS, { ...CRASH, isAfterStrictLoss: true }]
     const result = resultOf([drawEntry(1, findings, { test })])
     const [shrunk, whole] = shownIn(result).map((each) => bugReport(each, result.cells[0].exploration))
     const texts = [shrunk, whole, analysisPage(result, result.cells[0]), suiteText(result, 'out/index.html')]

@@ -36,33 +36,28 @@ function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
   return top?.includes(':') === true && text.includes(`{${top.replace(':', ',')},`)
 }
 
-/**
- * Returns the failures of the crash's node, if the crash ended that server and came at least as often as the server exited from then on.
- * The exits of other servers with the same crash are included. A crash has a name that tells bugs apart, which these failures lack.
- */
+/** Returns the failures of the servers that the crash has ended. A crash has a name that tells bugs apart, which these failures lack. */
 export function failuresWith(crash: Crash, failures: readonly Doubt[], record: RunRecord): readonly Doubt[] {
-  const { exits = [], timings } = record
+  if (crash.isOfObservation || crash.isOfPattern) return []
   const { node, timeNs = Number.NaN } = crash.first
+  const firstNs = Object.entries({ ...crash.firstOnOthersNs, [node]: timeNs })
+  return failures.filter((failure) =>
+    firstNs.some(([node, timeNs]) => comesWith(failure, { node, timeNs, reports: crash.counts[node] ?? 0 }, record)),
+  )
+}
+
+type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }
+
+/** Returns true if the failure names the node, whose server the crash ended, and which logged it at least as often as it exited from then on. */
+function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: RunRecord): boolean {
+  const { exits = [], timings } = record
   const own = exits.filter((exit) => exit.node === node)
   const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)
-  const isFatal =
-    next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < (crash.counts[node] ?? 0)
+  const isFatal = next !== undefined && next.timeNs - timeNs <= EXIT_AFTER_NS.most && later.length < reports
   const hadExited = own.some((exit) => exit.excuse === undefined && exit.timeNs - timeNs < EXIT_AFTER_NS.least)
-  if (!isFatal || hadExited || crash.isOfObservation || crash.isOfPattern) return []
+  if (!isFatal || hadExited) return false
   // If the server ran again after an exit during the faults, the crash need not be the reason for a failure at the end.
   const last = later.at(-1) ?? next
   const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
-  const isOfNode = ({ code, sentence }: Doubt): boolean =>
-    (stayedDown || code === EXITED) && sentence.split(/[^\w-]+/).includes(node)
-  return failures.filter((failure) => isOfNode(failure) || isExitWith(crash, failure, record))
-}
-
-/**
- * Returns true if the crash also ended another server. A record has the time of a crash only for its first node, so the other server's
- * last lines must name the error instead, and it must have exited as often as it logged the crash.
- */
-function isExitWith({ error, counts }: Crash, { code, log }: Doubt, { exits = [] }: RunRecord): boolean {
-  if (code !== EXITED || log?.node === undefined) return false
-  const unexplained = exits.filter(({ node, excuse }) => node === log.node && excuse === undefined)
-  return unexplained.length === counts[log.node] && log.lines.some((line) => line.includes(error))
+  return (stayedDown || code === EXITED) && sentence.split(/[^\w-]+/).includes(node)
 }

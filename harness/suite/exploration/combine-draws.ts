@@ -1,5 +1,4 @@
 /** Makes the analysis of an exploration from the entries of all its shards. The same finding in many runs becomes one. */
-import { FILE_SYSTEM } from '../../contracts/file-system.ts'
 import {
   counts,
   type DrawRecord,
@@ -124,7 +123,7 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   const { isAfterStrictLoss: _, ...shown } = finding
   return {
     ...shown,
-    ...(seen.every(mayNeedStrictDisks) && { isAfterStrictLoss: true }),
+    ...(seen.every((each) => each.finding.isAfterStrictLoss) && { isAfterStrictLoss: true }),
     bugs: bugsIn(alike),
     seeds: seen.map((each) => each.run.seed).sort((a, b) => a - b),
     firstAfterSeconds: Math.min(...seen.map(({ afterSeconds }) => afterSeconds.get(finding.name) as number)),
@@ -133,14 +132,6 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
     example: { test, subject, command, seed: run.seed, ...(run.folder && { folder: shownIn(run.folder, finding) }) },
     ...(apart.length > 0 && { otherWorkloads: apart.map(otherRunOf) }),
   }
-}
-
-/** Returns true if the finding came after a power loss with `file-system=posix`, unless shrinking has shown it without that setting. */
-function mayNeedStrictDisks({ finding, run }: Seen): boolean {
-  const strict = `${FILE_SYSTEM}=posix`
-  const wasDropped =
-    run.draw.test.settings.includes(strict) && finding.followUp?.smallest?.settings.includes(strict) === false
-  return finding.isAfterStrictLoss === true && !wasDropped
 }
 
 function otherRunOf(alike: Alike): OtherRun {

@@ -37,7 +37,7 @@ type FollowedDraw = {
 }
 
 export class FollowUpOfFinding {
-  readonly #finding: Occurrence
+  #finding: Occurrence
   readonly #draw: FollowedDraw
   /** The folder of the run that showed the finding. */
   readonly #folder: string
@@ -85,9 +85,13 @@ export class FollowUpOfFinding {
 
   #noteTry(tried: FinishedRun, { settings }: Scenario, observer: Observer): void {
     this.#tries += 1
+    const shown = occurrencesIn(tried, this.#draw.system)
+    const { isAfterStrictLoss: _, ...onAnyDisk } = this.#finding
+    if (shown.some(({ name, isAfterStrictLoss }) => name === onAnyDisk.name && !isAfterStrictLoss))
+      this.#finding = onAnyDisk
     // Shrinking may have removed a setting on which a promise depends.
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
-    const fresh = this.#newIn(tried)
+    const fresh = this.#newAmong(shown)
     if (fresh.length === 0) return
     const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
     const directory = join(this.#draw.folder, ofTry)
@@ -97,10 +101,9 @@ export class FollowUpOfFinding {
     this.#draw.onProgress(this.#soFar())
   }
 
-  #newIn(tried: FinishedRun): readonly Occurrence[] {
+  #newAmong(shown: readonly Occurrence[]): readonly Occurrence[] {
     const labels = new Set([this.#finding.name, ...this.#draw.found, ...this.#others.values().map(labelOf)])
     const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
-    const shown = occurrencesIn(tried, this.#draw.system)
     // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
     const old = [this.#finding, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
     const { fails } = this.#draw
@@ -114,7 +117,7 @@ export class FollowUpOfFinding {
   #describedBy(shrunk: ShrinkResult): Occurrence {
     const finding = this.#finding
     const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system)
-    const { unspecified, ...shown } = small.find(({ name }) => name === finding.name) ?? finding
+    const { unspecified, isAfterStrictLoss, ...shown } = small.find(({ name }) => name === finding.name) ?? finding
     const smallest = smallestOf(shrunk, this.#folder)
     // The original run has already shown whether the finding comes under promised conditions.
     const isOpen = unspecified !== undefined && finding.unspecified !== undefined
@@ -122,6 +125,7 @@ export class FollowUpOfFinding {
       ...shown,
       rows: shown.rows.filter(({ text }) => text !== smallest.needed),
       ...(isOpen && { unspecified }),
+      ...(isAfterStrictLoss && finding.isAfterStrictLoss && { isAfterStrictLoss }),
       ...(finding.ofTry !== undefined && { ofTry: finding.ofTry }),
       followUp: { tries: shrunk.tries, smallest },
     }

@@ -102,7 +102,7 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
 /** Says so if a finding came only on disks that lose more than ext4, because its risk on a real disk may then be lower. */
 export function diskText({ isAfterStrictLoss }: ExplorationFinding): string | undefined {
   return isAfterStrictLoss
-    ? 'In each of its draws, it came after a power loss that kept no more than POSIX promises. A file system such as ext4 keeps more, and may hide it.'
+    ? 'In each run, it came after a power loss on disks that may lose whatever POSIX allows. It was not seen on disks that follow ext4.'
     : undefined
 }
 
