@@ -29,8 +29,8 @@ export type WatchedEvent = {
   readonly thread?: ServerThread
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
-  /** An exit has this if ordeal was removing the node from the cluster, or had not yet made it a voter again. */
-  readonly isNoVoter?: true
+  /** Returns true if the node was removed or a learner at this exit. Ask late, because a removal may be confirmed only afterwards. */
+  readonly wasNonVoter?: () => boolean
   readonly ending?: ExitDetails
 }
 

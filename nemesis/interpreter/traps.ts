@@ -5,7 +5,7 @@
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
 import type { HeldLine } from '../../harness/core/faults/held-lines.ts'
-import type { FaultAction, PlanStep, Trigger } from '../../harness/core/plan/step.ts'
+import type { FaultAction, NodeChoice, PlanStep, Trigger } from '../../harness/core/plan/step.ts'
 import { IT } from '../../harness/core/plan/step.ts'
 import { actionText } from '../../harness/core/plan/text.ts'
 import type { Host, Task } from '../tasks/ask.ts'
@@ -89,7 +89,13 @@ export function triggerOf(
   const family = action.do === 'fault' ? familyOf(action.family) : undefined
   // The kernel cannot freeze a thread that waits for the file system.
   const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
-  if (when.on === 'file' && freezes && action.do === 'fault' && action.nodes === IT && afterNs < CALL_HELD_NS)
+  if (
+    when.on === 'file' &&
+    freezes &&
+    action.do === 'fault' &&
+    (action.nodes === 'all' || namesCaught(action, when)) &&
+    afterNs < CALL_HELD_NS
+  )
     throw new Mistake(
       `'${action.family}' cannot freeze a server while its call on a file is held`,
       'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
@@ -107,12 +113,17 @@ export function triggerOf(
       `'exact' needs a fault or a heal in the same step, but this one has '${actionText(action)}'`,
       'Write `{ when: { log: election won }, exact: true, kill: it }`.',
     )
-  if (isHold && action.nodes !== IT && JSON.stringify([action.nodes].flat()) !== JSON.stringify(when.nodes))
+  if (isHold && !namesCaught(action, when))
     throw new Mistake(
       "'hold' can hit only the node that writes the line",
       'Write `hold: it`, and name the nodes in the trigger, as in `when: { log: election won, node: n1 }`.',
     )
   return { ...when, isExact: true }
+}
+
+/** Returns true if the fault names exactly the node that the trap will catch. */
+function namesCaught({ nodes }: { readonly nodes: NodeChoice }, when: Trapped): boolean {
+  return nodes === IT || JSON.stringify([nodes].flat()) === JSON.stringify(when.nodes)
 }
 
 /** Tells a `hold` which trap has its thread, and returns any other fault as it is. Throws Mistake if no thread of `hit` is waiting. */

@@ -67,7 +67,8 @@ describe('the analysis of an exploration', () => {
       ordeal run out/a/run-1/shrunk/1
   2   Seen: crash-panic-abcdef
       crash-panic-abcdef: 1 of 4 draws; did not come again in 4 tries
-      Each of its draws also showed lost-write, so the two may be one bug.
+      Each seed that showed it also showed lost-write, so the two may be one
+      bug.
       ordeal run out/a/run-1
   unspecified    Seen: stale-read (stale-read), in 1 of 4 draws. The promises do
                  not cover disk.
@@ -120,11 +121,11 @@ describe('the analysis of an exploration', () => {
   })
 
   it('names a worse finding only if that came in every draw of the lesser one', () => {
-    const sentence = 'Each of its draws also showed lost-write, so the two may be one bug.'
+    const sentence = 'Each seed that showed it also showed lost-write, so the two may be one bug.'
     expect(suiteText(RESULT, 'index.html').replace(/\s+/g, ' ').split(sentence)).toHaveLength(2)
     expect(analysisPage(RESULT, RESULT.cells[0])).toContain(sentence)
     const apart = resultOf([...ENTRIES, drawEntry(5, [CRASH])])
-    expect(analysisPage(apart, apart.cells[0])).not.toContain('Each of its draws also showed')
+    expect(analysisPage(apart, apart.cells[0])).not.toContain('Each seed that showed it also showed')
   })
 
   it('gives every finding of a run to JUnit, the summary and the annotations', () => {

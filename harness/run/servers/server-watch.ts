@@ -153,7 +153,7 @@ export class ServerWatch {
       const fault = causes.take(life) ?? lasting
       if (fault !== 'kill') lasting = fault
       const byPolicy = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
-      const cause = life.isNoVoter && fault !== 'kill' ? 'membership' : (fault ?? byPolicy ?? always)
+      const cause = life.wasNonVoter?.() && fault !== 'kill' ? 'membership' : (fault ?? byPolicy ?? always)
       return { ...life, cause, wasCutOff: ifDeclared.take(life) === 'partition' }
     })
   }

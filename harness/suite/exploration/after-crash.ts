@@ -39,11 +39,16 @@ function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
 /** Returns the failures of the servers that the crash has ended. A crash has a name that tells bugs apart, which these failures lack. */
 export function failuresWith(crash: Crash, failures: readonly Doubt[], record: RunRecord): readonly Doubt[] {
   if (crash.isOfObservation || crash.isOfPattern) return []
-  const { node, timeNs = Number.NaN } = crash.first
-  const firstNs = Object.entries({ ...crash.firstOnOthersNs, [node]: timeNs })
-  return failures.filter((failure) =>
-    firstNs.some(([node, timeNs]) => comesWith(failure, { node, timeNs, reports: crash.counts[node] ?? 0 }, record)),
-  )
+  const { error, counts, first, firstOnOthersNs = {} } = crash
+  const isWithCrashOn = (failure: Doubt, node: string, timeNs = Number.NaN): boolean =>
+    comesWith(failure, { node, timeNs, reports: counts[node] ?? 0 }, record)
+  // All nodes may log a crash that they survive, so the last lines of a further server must name the error too.
+  const isFurtherExit = (failure: Doubt): boolean => {
+    const { node = '', lines = [] } = failure.log ?? {}
+    const namesError = lines.some((line) => line.includes(error))
+    return failure.code === EXITED && namesError && isWithCrashOn(failure, node, firstOnOthersNs[node])
+  }
+  return failures.filter((failure) => isWithCrashOn(failure, first.node, first.timeNs) || isFurtherExit(failure))
 }
 
 type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }

@@ -16,7 +16,7 @@ import { count, counted, listed } from '../../format.ts'
 export type ShownFinding = ExplorationFinding & {
   /** The lesser findings that came in exactly the same runs. */
   readonly companions: readonly ExplorationFinding[]
-  /** The name of the first finding above it that came in all its draws. */
+  /** The name of the first finding above it that all its seeds showed too. */
   readonly cameWith: string | undefined
 }
 
@@ -102,7 +102,7 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
 /** Says so if a finding came only on disks that lose more than ext4, because its risk on a real disk may then be lower. */
 export function diskText({ isAfterStrictLoss }: ExplorationFinding): string | undefined {
   return isAfterStrictLoss
-    ? 'In each run, it came after a power loss on disks that may lose whatever POSIX allows. It was not seen on disks that follow ext4.'
+    ? 'In each of its draws, it came after a power loss on disks that may lose whatever POSIX allows. A file system such as ext4 keeps more.'
     : undefined
 }
 
@@ -110,7 +110,7 @@ export function companionsText({ companions, cameWith }: ShownFinding): string |
   const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
   const sentences = [
     ...(others.length === 0 ? [] : ['The same runs, and no others, also showed this:', ...others]),
-    ...(cameWith === undefined ? [] : [`Each of its draws also showed ${cameWith}, so the two may be one bug.`]),
+    ...(cameWith === undefined ? [] : [`Each seed that showed it also showed ${cameWith}, so the two may be one bug.`]),
   ]
   return sentences.join(' ') || undefined
 }

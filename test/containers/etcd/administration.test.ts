@@ -56,12 +56,16 @@ describeWithEngine('administration of etcd', () => {
   })
 
   it('replaces a member with a new one, which receives the data', async () => {
+    const exits = []
+    cluster.watch?.({ on: 'exit' }, (exit) => exits.push(exit))
     await cluster.ports.perform({ port: 'admin', do: 'members', fault: 1, nodes: ['n1', 'n2'] })
     expect(await cluster.ports.measure({ port: 'admin', fault: 1 })).toMatchObject({ holds: true })
     await cluster.ports.perform({ port: 'admin', do: 'members', fault: 2, nodes: cluster.nodes })
     await cluster.ready(60_000)
     expect(await invoke('n3', 'read', null)).toMatchObject({ type: 'ok', value: [2, 7] })
     expect(await logged('n3', 'local-member-id')).toHaveLength(2)
+    expect(exits[0].node).toBe('n3')
+    expect(exits.filter((exit) => !exit.wasNonVoter())).toEqual([])
   }, 180_000)
 
   it('restarts a member on the other version, and watches and later faults reach its new container', async () => {

@@ -48,8 +48,8 @@ describe('a step that waits for a call on a file', () => {
     ])
   })
 
-  it('is refused before it runs if it would pause the server whose call it holds', async () => {
-    await expect(staged([{ when, pause: 'it', for: '1s' }])).rejects.toMatchObject({
+  it.each(['it', 'all', 'n1'])('is refused before it runs if it would pause %s at a held call of n1', async (pause) => {
+    await expect(staged([{ when: { ...when, node: 'n1' }, pause, for: '1s' }])).rejects.toMatchObject({
       code: 'PLAN_MISTAKE',
       message: expect.stringContaining("'pause' cannot freeze a server while its call on a file is held"),
     })

@@ -85,7 +85,7 @@ export class Administrator {
     members: MembersPort,
   ): Pick<AsyncCluster, 'ready' | 'saveRaftLogs' | 'watch'> {
     return {
-      ...(watch && { watch: markingNoVoters(watch, members) }),
+      ...(watch && { watch: withNonVoters(watch, members) }),
       async ready(deadlineMs, limitMs) {
         const reason = await members.settle(deadlineMs)
         if (reason !== undefined) throw new EnvironmentError('NOT_READY', reason)
@@ -105,11 +105,11 @@ export class Administrator {
   }
 }
 
-function markingNoVoters(watch: WatchCluster, members: MembersPort): WatchCluster {
+function withNonVoters(watch: WatchCluster, members: MembersPort): WatchCluster {
   return (watched, notify) =>
     watch(watched, (event) => {
       const atMs = performance.now() - (event.agoNs ?? 0) / 1e6
-      notify(watched.on === 'exit' && members.wasNoVoter(event.node, atMs) ? { ...event, isNoVoter: true } : event)
+      notify(watched.on === 'exit' ? { ...event, wasNonVoter: () => members.wasNonVoter(event.node, atMs) } : event)
     })
 }
 

@@ -26,8 +26,10 @@ export class MembersPort {
   readonly #servers: NodeServers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
-  /** For each node, the latest period from the request for its removal until it was a voter again. */
-  readonly #absences = new Map<string, { readonly fromMs: number; toMs: number }>()
+  /** The time at which a fault last asked for each node's removal. */
+  readonly #leavingMs = new Map<string, number>()
+  /** Each confirmed removal lasts from that time until the node is a voter again. */
+  readonly #absences: { readonly node: string; readonly fromMs: number; toMs: number }[] = []
   #wanted: readonly string[]
   /** The members as the cluster last reported them. */
   #members: readonly Member[] | undefined
@@ -55,12 +57,11 @@ export class MembersPort {
   }
 
   /**
-   * Returns true if the node's server was expected to stop at this time of `performance.now()`. A removed server stops after each start,
-   * even before the removal is confirmed, and a learner may be refused.
+   * Returns true if the node was out of the cluster or a learner at this time of `performance.now()`. A removed server may stop before its
+   * removal is confirmed, so the answer can still change to true.
    */
-  wasNoVoter(name: string, atMs: number): boolean {
-    const absence = this.#absences.get(name)
-    return absence !== undefined && absence.fromMs <= atMs && atMs < absence.toMs
+  wasNonVoter(name: string, atMs: number): boolean {
+    return this.#absences.some(({ node, fromMs, toMs }) => node === name && fromMs <= atMs && atMs < toMs)
   }
 
   async perform(step: Extract<PortStep, { port: 'admin' }>): Promise<void> {
@@ -102,6 +103,7 @@ export class MembersPort {
     const leaving = this.#wanted.filter((node) => !nodes.includes(node))
     const isAbsent = (name: string) => this.#members?.every(({ node }) => node !== name) === true
     const idle = leaving.every(isAbsent) && ({ changedNothing: true } as const)
+    for (const node of leaving) this.#leavingMs.set(node, performance.now())
     this.#wanted = nodes
     await this.#workFor(leaving.length === 0 ? 0 : this.#timing.timeoutMs())
     const members = this.#members?.map(({ node }) => node)
@@ -145,16 +147,9 @@ export class MembersPort {
       return this.#cluster.addLearner(absent)
     }
     const leaving = members.find(({ node }) => !this.#wanted.includes(node))
-    if (this.joining.length === 0) return leaving === undefined ? members : this.#removeVoter(leaving)
+    if (this.joining.length === 0) return leaving === undefined ? members : this.#cluster.remove(leaving)
     this.#lastError = `${this.joining.join(', ')} must join first, but another fault keeps the server down`
     return members
-  }
-
-  #removeVoter(voter: Member): Promise<readonly Member[]> {
-    const fromMs = performance.now()
-    if (this.#cluster.keepsServers !== true && !this.wasNoVoter(voter.node, fromMs))
-      this.#absences.set(voter.node, { fromMs, toMs: Infinity })
-    return this.#cluster.remove(voter)
   }
 
   async #advance(learner: Member, members: readonly Member[]): Promise<readonly Member[]> {
@@ -175,10 +170,17 @@ export class MembersPort {
   #note(members: readonly Member[]): readonly Member[] {
     this.#changes.push(...changesBetween(this.#members ?? members, members))
     this.#members = members
-    for (const [name, absence] of this.#absences)
-      if (this.#wanted.includes(name) && !this.joining.includes(name))
-        absence.toMs = Math.min(absence.toMs, performance.now())
+    if (this.#cluster.keepsServers !== true) this.#noteAbsences(members)
     return members
+  }
+
+  #noteAbsences(members: readonly Member[]): void {
+    for (const [node, fromMs] of this.#leavingMs) {
+      const isVoter = members.some((member) => member.node === node && !member.isLearner)
+      const open = this.#absences.find((absence) => absence.node === node && absence.toMs === Infinity)
+      if (isVoter && open !== undefined) open.toMs = performance.now()
+      if (!isVoter && open === undefined) this.#absences.push({ node, fromMs, toMs: Infinity })
+    }
   }
 }
 

@@ -18,6 +18,7 @@ describe('a crash in the logs', () => {
         name: NAME,
         process: 'ra_log_wal',
         counts: { n1: 2, n2: 1 },
+        firstOnOthersNs: { n1: 9e9 },
         first: { node: 'n2', timeNs: 4.25e9, lineNumber: 2 },
       },
     ])

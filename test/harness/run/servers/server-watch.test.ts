@@ -48,7 +48,7 @@ function watchAfter(story, { scenario = {}, system = {}, event = {}, isReal = tr
   })
   const events = {
     EXIT: () => watchers.exit({ node: 'n1', ...event }),
-    LEFT: () => watchers.exit({ node: 'n1', isNoVoter: true }),
+    LEFT: () => watchers.exit({ node: 'n1', wasNonVoter: () => true }),
     UP: () => watchers.start({ node: 'n1', ...event }),
     OK: () => log.noteOp({ type: 'ok', process: 0, node: 'n1', time: nowNs }),
     READY: () => Array.from({ length: 3 }, () => tasks.at(-1).next({})),
@@ -99,7 +99,7 @@ describe('the cause of an exit', () => {
     ['is its monotonic clock', 'drift LATER OK EXIT', 'clock'],
     ['is not a clock that has long been right', 'drift steady LATER OK EXIT', '?'],
     [
-      'is a removal for as long as the node is no voter',
+      'is a removal for as long as the node is not a voter',
       'OK remove add LATER OK LEFT UP OK kill[LEFT] start[UP] LATER OK LEFT',
       'membership kill membership',
     ],

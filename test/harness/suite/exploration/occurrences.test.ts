@@ -113,8 +113,9 @@ describe('the findings of one run', () => {
     ['keep that exit apart if it came long after the crash', 1, 1, 15, [EXITED.code, NAME]],
     ['keep that exit apart if that server did not have the crash', 0, 1, 29, [EXITED.code, NAME]],
     ['keep its exits apart if one came without the crash', 1, 2, 29, [EXITED.code, NAME]],
-  ])('%s', (_, reports, exitCount, seconds, names) => {
-    const other = { ...EXITED, sentence: 'n2 exited' }
+    ['keep that exit apart if its last lines have another error', 1, 1, 29, [EXITED.code, NAME], 'out of memory'],
+  ])('%s', (_, reports, exitCount, seconds, names, line = 'panic: boom') => {
+    const other = { ...EXITED, sentence: 'n2 exited', log: { node: 'n2', lines: [line] } }
     const crashes = crashAt(14, reports > 0 && { counts: { n1: 1, n2: reports }, firstOnOthersNs: { n2: seconds * S } })
     const exits = [...exitsAt(14.2), ...Array(exitCount).fill({ node: 'n2', timeNs: 30 * S })]
     expect(namesIn({ ...doubting(EXITED, other), crashes, exits })).toEqual(names)

@@ -117,28 +117,28 @@ it('a learner is neither started nor added again while a member does not know it
   expect(log.slice(3)).toEqual(['start n1 of 5', 'promote n1'])
 })
 
-it('a node is no voter from the request for its removal until its promotion', async () => {
-  const seen = []
-  const look = () => seen.push(NODES.filter((node) => port.wasNoVoter(node, performance.now())))
-  const { port, state, without } = rig({ confirmKnown: async () => void look() })
-  const beforeMs = performance.now()
+it('a node counts as removed from the request until its promotion, but only once the removal is confirmed', async () => {
+  const times = { before: performance.now() }
+  const { port, state, without } = rig({
+    confirmKnown: async () => Object.assign(times, { learner: performance.now() }),
+  })
+  const absentAt = () => Object.keys(times).filter((name) => port.wasNonVoter('n1', times[name]))
   Object.assign(state, { refuses: true, timeoutMs: 10 })
   await without('n1')
-  look()
-  Object.assign(state, { refuses: false, timeoutMs: LONG_MS })
-  await without('n1')
-  const removedMs = performance.now()
+  times.asked = performance.now()
+  expect(absentAt()).toEqual([])
+  state.refuses = false
+  await port.settle(LONG_MS)
   await without()
   await port.settle(LONG_MS)
-  look()
-  expect(seen).toEqual([['n1'], ['n1'], []])
-  expect([port.wasNoVoter('n1', beforeMs), port.wasNoVoter('n1', removedMs)]).toEqual([false, true])
+  times.promoted = performance.now()
+  expect(absentAt()).toEqual(['asked', 'learner'])
 })
 
 it('a change of replicas leaves their servers running, and a node without a replica is still queried', async () => {
   const { port, log, without } = rig({ keepsServers: true })
   await without('n1')
-  expect([port.isRemoved('n1'), port.wasNoVoter('n1', performance.now())]).toEqual([false, false])
+  expect([port.isRemoved('n1'), port.wasNonVoter('n1', performance.now())]).toEqual([false, false])
   await without()
   expect(await port.settle(LONG_MS)).toBeUndefined()
   expect(log).toEqual(['remove n1', 'add n1', 'promote n1'])
