@@ -97,9 +97,9 @@ export const knownBugs: readonly KnownBug[] = [
   {
     name: 'the symptom of etcd-io/etcd#15247',
     what: 'a leader that resumes after a pause can revoke live leases',
-    isIn: (version) => version === '3.7.3',
+    isIn: isBetween('3.7.3', '3.7.6'),
     anomalies: ['lease-ended-early'],
-    needs: { functions: ['keep-alive', 'leads'], faults: ['pause'], setup: ({ nodes }) => nodes >= 3 },
+    needs: { functions: ['keep-alive', 'leads'], faults: ['pause', 'hold'], setup: ({ nodes }) => nodes >= 3 },
   },
   {
     name: 'etcd-io/etcd#21966',

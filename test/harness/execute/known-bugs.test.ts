@@ -5,7 +5,7 @@ import { circumstancesOf, judge } from '../../../harness/run/judge/judge.ts'
 import { run } from '../../../harness/run-from-code.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
-import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { knownFamily } from '../../../nemesis/index.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { SHIPPED_SYSTEMS } from '../../../systems/index.ts'
 import { systemNamed } from '../../../systems/lookup.ts'
@@ -102,7 +102,7 @@ describe('the warning of known bugs', () => {
       for (const { scenario, needs, newer, isIn } of knownBugs) {
         expect(SCENARIOS.map(({ name }) => name)).toEqual(expect.arrayContaining([scenario ?? []].flat()))
         expect(functions).toEqual(expect.arrayContaining([...(needs?.functions ?? [])]))
-        expect(FAULT_FAMILIES.map(({ type }) => type)).toEqual(expect.arrayContaining([...(needs?.faults ?? [])]))
+        expect(needs?.faults?.filter((type) => knownFamily(type) === undefined) ?? []).toEqual([])
         if (newer !== undefined) expect([versions.includes(newer), isIn(newer)]).toEqual([true, false])
       }
     }
