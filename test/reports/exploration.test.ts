@@ -67,8 +67,7 @@ describe('the analysis of an exploration', () => {
       ordeal run out/a/run-1/shrunk/1
   2   Seen: crash-panic-abcdef
       crash-panic-abcdef: 1 of 4 draws; did not come again in 4 tries
-      Each seed that showed it also showed lost-write, so the two may be one
-      bug.
+      Each seed that showed it also showed lost-write.
       ordeal run out/a/run-1
   unspecified    Seen: stale-read (stale-read), in 1 of 4 draws. The promises do
                  not cover disk.
@@ -102,6 +101,13 @@ describe('the analysis of an exploration', () => {
     expect(text).toMatch(new RegExp([...parts, ...later].join('.*'), 'is'))
   })
 
+  it('says how to shrink a finding only if one has had no follow-up', () => {
+    const texts = [resultOf([drawEntry(1, [finding('stale-read')])]), RESULT].map((each) =>
+      suiteText(each, 'index.html'),
+    )
+    expect(texts.map((text) => text.includes('ordeal shrink'))).toEqual([true, false])
+  })
+
   it('says so if all damage was unspecified', () => {
     expect(suiteText(resultOf([drawEntry(1, [OPEN])]), 'index.html')).toContain(
       '✓ No finding in 1 run of store 1.0, but damage under unspecified conditions',
@@ -121,7 +127,7 @@ describe('the analysis of an exploration', () => {
   })
 
   it('names a worse finding only if that came in every draw of the lesser one', () => {
-    const sentence = 'Each seed that showed it also showed lost-write, so the two may be one bug.'
+    const sentence = 'Each seed that showed it also showed lost-write.'
     expect(suiteText(RESULT, 'index.html').replace(/\s+/g, ' ').split(sentence)).toHaveLength(2)
     expect(analysisPage(RESULT, RESULT.cells[0])).toContain(sentence)
     const apart = resultOf([...ENTRIES, drawEntry(5, [CRASH])])

@@ -74,12 +74,12 @@ export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSp
   const { needs, targets, minNodes = 1 } = family
   if (family.beyondPromises === true) return 'No system promises anything under them, so they are never drawn.'
   const [lack] = whyNotInjected(family, system, scenario)
-  if (lack !== undefined) return `They are not possible here: ${lack}.`
+  if (lack !== undefined) return `This is not possible here: ${lack}.`
   if (needs.includes('clock') && !toleratesMonotonicSkew(system))
     return `${system.name} does not say that it tolerates a skewed monotonic clock.`
   const cluster = { nodes: testedCount(scenario), hasLeader: system.leader !== undefined }
   if (cluster.nodes < minNodes || !targets.some((target) => isPossibleTarget(target, cluster)))
-    return 'They need more nodes.'
+    return 'This needs more nodes.'
   if (madeSafe(draft, family, space) === undefined)
     return `With these settings, ${system.name} promises nothing under them.`
   const endsServer = needs.includes('disk') || (needs.includes('process') && !family.effects?.includes('pauses-node'))

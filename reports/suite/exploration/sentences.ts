@@ -110,7 +110,7 @@ export function companionsText({ companions, cameWith }: ShownFinding): string |
   const others = companions.map(({ name, headline }) => `${headline} (${name}).`)
   const sentences = [
     ...(others.length === 0 ? [] : ['The same runs, and no others, also showed this:', ...others]),
-    ...(cameWith === undefined ? [] : [`Each seed that showed it also showed ${cameWith}, so the two may be one bug.`]),
+    ...(cameWith === undefined ? [] : [`Each seed that showed it also showed ${cameWith}.`]),
   ]
   return sentences.join(' ') || undefined
 }

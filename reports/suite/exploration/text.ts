@@ -24,6 +24,8 @@ import {
 const WIDTH = 78
 const LABEL_WIDTH = 15
 const NUMBER_WIDTH = 4
+const HOW_TO_SHRINK =
+  "Shrinking gets a third of --budget, and needs two minutes or more for a finding. You can also give a finding's folder to `ordeal shrink`."
 
 /** `out` is the path of the result's folder with a closing slash, and `page` is the name of the analysis in it. */
 export function analysisText(exploration: ExplorationResult, status: Status, out: string, page: string): string {
@@ -31,8 +33,10 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
   const inShort = (finding: ExplorationFinding): string =>
     `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}. ${finding.unspecified ?? ''}`
   const commonest = exploration.inconclusive[0]?.sentence.split('\n')[0]
+  const isUnshrunk = counting.some(({ followUp, known }) => followUp === undefined && known === undefined)
   const lines = [
     ...counting.flatMap((finding, i) => findingLines(finding, i + 1, exploration, out)),
+    ...labelled('not shrunk', isUnshrunk ? [HOW_TO_SHRINK] : []),
     ...labelled('unspecified', unspecified.map(inShort)),
     ...labelled('harmless', ofObservation.map(inShort)),
     ...labelled(
