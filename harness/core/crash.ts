@@ -37,7 +37,7 @@ export type Crash = {
     readonly lineNumber: number
     readonly lines: readonly string[]
   }
-  /** The time of the earliest report on each other node, if it has one. */
+  /** For each node other than `first.node`, this is the time of its earliest report. A log without exact timestamps gives none. */
   readonly firstOnOthersNs?: { readonly [node: string]: number }
   /** The lines match a pattern with which the user's definition or compose file fails a run. */
   readonly isOfPattern?: true

@@ -154,7 +154,7 @@ function faultsOfMain(history: History): { readonly faults: readonly Ops[]; read
     // A slow fault, such as an upgrade, may report its nodes only after the main phase.
     else if (ops !== undefined && (phase === 'applied' || (phase === 'healed' && isMain))) ops[phase] = op
   }
-  // Only a random fault can be written without nodes, as one that was skipped.
+  // A fault that was never applied has no nodes. The reader of plans accepts that only for a random fault, which it then skips.
   const canBeWritten = ({ planned, applied }: Ops): boolean =>
     applied !== undefined || planned.value.target !== PLAN_TARGET
   return { faults: [...faults.values()].filter(canBeWritten), mainNs }

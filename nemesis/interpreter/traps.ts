@@ -14,7 +14,7 @@ import type { Fired } from './triggers.ts'
 
 type Trapped = Extract<Trigger, { readonly on: 'file' | 'log' }>
 
-/** The file system releases a call after this time at the latest. */
+/** Ordeal's file system holds a server's call on a file for at most this long. */
 const CALL_HELD_NS = 10e9
 const HOLD_EXAMPLE = 'Write `{ when: { log: election won }, hold: it, for: 4s }`.'
 
@@ -87,15 +87,7 @@ export function triggerOf(
   familyOf: (type: string) => FaultFamily | undefined,
 ): Trigger {
   const family = action.do === 'fault' ? familyOf(action.family) : undefined
-  // The kernel cannot freeze a thread that waits for the file system.
-  const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
-  if (
-    when.on === 'file' &&
-    freezes &&
-    action.do === 'fault' &&
-    (action.nodes === 'all' || namesCaught(action, when)) &&
-    afterNs < CALL_HELD_NS
-  )
+  if (when.on === 'file' && action.do === 'fault' && afterNs < CALL_HELD_NS && freezesCaught(family, action, when))
     throw new Mistake(
       `'${action.family}' cannot freeze a server while its call on a file is held`,
       'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
@@ -119,6 +111,16 @@ export function triggerOf(
       'Write `hold: it`, and name the nodes in the trigger, as in `when: { log: election won, node: n1 }`.',
     )
   return { ...when, isExact: true }
+}
+
+/** Returns true if the fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
+function freezesCaught(
+  family: FaultFamily | undefined,
+  action: { readonly nodes: NodeChoice },
+  when: Trapped,
+): boolean {
+  const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
+  return freezes && (action.nodes === 'all' || namesCaught(action, when))
 }
 
 /** Returns true if the fault names exactly the node that the trap will catch. */

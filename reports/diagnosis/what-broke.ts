@@ -52,7 +52,7 @@ function contradictionText(key: string | undefined, contradiction: Contradiction
 
 function sentenceOf({ results, scenario, counts }: RunRecord, anomaly: Anomaly): string {
   const isOfMonitor = results.some(({ isMonitor, anomalies }) => isMonitor && anomalies.includes(anomaly))
-  // `logNoun` names a log that clients read, so it does not fit a queue.
+  // A system's word for its logs, such as 'stream', is wrong for the Raft log of a queue.
   const hasQueues = Object.keys(counts.byFunction).some((f) => TAKES.test(f))
   const noun = hasQueues ? 'queue' : (knownSystem(scenario.system)?.logNoun ?? 'log')
   const sentence = isOfMonitor ? spelledOut(anomaly.sentence) : anomaly.sentence.replace(/^log(?= ')/, noun)

@@ -42,7 +42,7 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
   const { error, counts, first, firstOnOthersNs = {} } = crash
   const isWithCrashOn = (failure: Doubt, node: string, timeNs = Number.NaN): boolean =>
     comesWith(failure, { node, timeNs, reports: counts[node] ?? 0 }, record)
-  // All nodes may log a crash that they survive, so the last lines of a further server must name the error too.
+  // A server may log the crash, survive it, and exit for another reason. So its last log lines must name the crash's error.
   const isFurtherExit = (failure: Doubt): boolean => {
     const { node = '', lines = [] } = failure.log ?? {}
     const namesError = lines.some((line) => line.includes(error))
@@ -53,7 +53,7 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
 
 type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }
 
-/** Returns true if the failure names the node, whose server the crash ended, and which logged it at least as often as it exited from then on. */
+/** Returns true if the crash ended this node's server, and the failure names that node. Each exit from then on needs a report of the crash. */
 function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: RunRecord): boolean {
   const { exits = [], timings } = record
   const own = exits.filter((exit) => exit.node === node)

@@ -14,9 +14,9 @@ import {
 import { count, counted, listed } from '../../format.ts'
 
 export type ShownFinding = ExplorationFinding & {
-  /** The lesser findings that came in exactly the same runs. */
+  /** These less severe findings came in exactly the same runs, so the report lists them under this one. */
   readonly companions: readonly ExplorationFinding[]
-  /** The name of the first finding above it that all its seeds showed too. */
+  /** Every seed that showed this finding also showed the one with this name, which the report lists earlier. */
   readonly cameWith: string | undefined
 }
 
@@ -26,7 +26,6 @@ export type FindingGroups = {
 }
 
 export function groupsOf(exploration: ExplorationResult): FindingGroups {
-  const { findings } = exploration
   const groupOf = (finding: ExplorationFinding): keyof FindingGroups =>
     counts(finding, exploration) ? 'counting' : finding.isOfObservation ? 'ofObservation' : 'unspecified'
   // Symptoms that came several times, and never apart, are shown as one finding. A crash has a name of its own, so it stays apart.
@@ -34,14 +33,17 @@ export function groupsOf(exploration: ExplorationResult): FindingGroups {
     !isNamedBySymptom(each) || each.seeds.length < 2
       ? each.name
       : [each.seeds, each.isFailing, each.known, groupOf(each)].join()
-  const cameWith = (finding: ExplorationFinding): string | undefined =>
-    findings
-      .slice(0, findings.indexOf(finding))
-      .find((above) => counts(above, exploration) && new Set(finding.seeds).isSubsetOf(new Set(above.seeds)))?.name
-  const shown = [...Map.groupBy(findings, keyOf).values()].flatMap(([worst, ...companions]) =>
-    worst ? { ...worst, companions, cameWith: worst.isOfObservation ? undefined : cameWith(worst) } : [],
+  const shown = [...Map.groupBy(exploration.findings, keyOf).values()].flatMap(([worst, ...companions]) =>
+    worst ? { ...worst, companions, cameWith: cameWith(worst, exploration) } : [],
   )
   return { counting: [], unspecified: [], ofObservation: [], ...Object.groupBy(shown, groupOf) }
+}
+
+function cameWith(finding: ExplorationFinding, exploration: ExplorationResult): string | undefined {
+  if (finding.isOfObservation) return undefined
+  const seeds = new Set(finding.seeds)
+  const above = exploration.findings.slice(0, exploration.findings.indexOf(finding))
+  return above.find((each) => counts(each, exploration) && seeds.isSubsetOf(new Set(each.seeds)))?.name
 }
 
 /** Returns a text such as '2 findings in 41 runs of rabbitmq 4.2.5'. */

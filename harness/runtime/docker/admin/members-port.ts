@@ -28,7 +28,7 @@ export class MembersPort {
   readonly #results = new Map<number, Measurement>()
   /** The time at which a fault last asked for each node's removal. */
   readonly #leavingMs = new Map<string, number>()
-  /** Each confirmed removal lasts from that time until the node is a voter again. */
+  /** A confirmed removal lasts from the fault's request until the node is a voter again. */
   readonly #absences: { readonly node: string; readonly fromMs: number; toMs: number }[] = []
   #wanted: readonly string[]
   /** The members as the cluster last reported them. */
