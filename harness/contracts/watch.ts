@@ -29,7 +29,7 @@ export type WatchedEvent = {
   readonly thread?: ServerThread
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
-  /** Returns true if the node was removed or a learner at this exit. Ask late, because a removal may be confirmed only afterwards. */
+  /** Returns true if the node was, or may have been, removed or a learner at this exit. Ask late, because the outcome of a removal may come afterwards. */
   readonly wasNonVoter?: () => boolean
   readonly ending?: ExitDetails
 }

@@ -13,6 +13,7 @@ import type { Member, Membership } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { sleep, until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
+import { Removals } from './removals.ts'
 import type { NodeServers, Timing } from './servers.ts'
 
 /**
@@ -26,10 +27,7 @@ export class MembersPort {
   readonly #servers: NodeServers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
-  /** The time at which a fault last asked for each node's removal. */
-  readonly #leavingMs = new Map<string, number>()
-  /** A confirmed removal lasts from the fault's request until the node is a voter again. */
-  readonly #absences: { readonly node: string; readonly fromMs: number; toMs: number }[] = []
+  readonly #removals = new Removals()
   #wanted: readonly string[]
   /** The members as the cluster last reported them. */
   #members: readonly Member[] | undefined
@@ -57,11 +55,11 @@ export class MembersPort {
   }
 
   /**
-   * Returns true if the node was out of the cluster or a learner at this time of `performance.now()`. A removed server may stop before its
-   * removal is confirmed, so the answer can still change to true.
+   * Returns true if the node was out of the cluster or a learner at this time of `performance.now()`. While the outcome of a removal is
+   * unknown, the node counts as removed, so the answer can still change.
    */
   wasNonVoter(name: string, atMs: number): boolean {
-    return this.#absences.some(({ node, fromMs, toMs }) => node === name && fromMs <= atMs && atMs < toMs)
+    return this.#cluster.keepsServers !== true && this.#removals.cover(name, atMs)
   }
 
   async perform(step: Extract<PortStep, { port: 'admin' }>): Promise<void> {
@@ -103,7 +101,6 @@ export class MembersPort {
     const leaving = this.#wanted.filter((node) => !nodes.includes(node))
     const isAbsent = (name: string) => this.#members?.every(({ node }) => node !== name) === true
     const idle = leaving.every(isAbsent) && ({ changedNothing: true } as const)
-    for (const node of leaving) this.#leavingMs.set(node, performance.now())
     this.#wanted = nodes
     await this.#workFor(leaving.length === 0 ? 0 : this.#timing.timeoutMs())
     const members = this.#members?.map(({ node }) => node)
@@ -147,9 +144,14 @@ export class MembersPort {
       return this.#cluster.addLearner(absent)
     }
     const leaving = members.find(({ node }) => !this.#wanted.includes(node))
-    if (this.joining.length === 0) return leaving === undefined ? members : this.#cluster.remove(leaving)
+    if (this.joining.length === 0) return leaving === undefined ? members : this.#removeVoter(leaving)
     this.#lastError = `${this.joining.join(', ')} must join first, but another fault keeps the server down`
     return members
+  }
+
+  #removeVoter(voter: Member): Promise<readonly Member[]> {
+    this.#removals.noteRequest(voter.node)
+    return this.#cluster.remove(voter)
   }
 
   async #advance(learner: Member, members: readonly Member[]): Promise<readonly Member[]> {
@@ -170,17 +172,8 @@ export class MembersPort {
   #note(members: readonly Member[]): readonly Member[] {
     this.#changes.push(...changesBetween(this.#members ?? members, members))
     this.#members = members
-    if (this.#cluster.keepsServers !== true) this.#noteAbsences(members)
+    this.#removals.noteMembers(members, this.#wanted)
     return members
-  }
-
-  #noteAbsences(members: readonly Member[]): void {
-    for (const [node, fromMs] of this.#leavingMs) {
-      const isVoter = members.some((member) => member.node === node && !member.isLearner)
-      const open = this.#absences.find((absence) => absence.node === node && absence.toMs === Infinity)
-      if (isVoter && open !== undefined) open.toMs = performance.now()
-      if (!isVoter && open === undefined) this.#absences.push({ node, fromMs, toMs: Infinity })
-    }
   }
 }
 

@@ -117,7 +117,7 @@ it('a learner is neither started nor added again while a member does not know it
   expect(log.slice(3)).toEqual(['start n1 of 5', 'promote n1'])
 })
 
-it('a node counts as removed from the request until its promotion, but only once the removal is confirmed', async () => {
+it('a node counts as removed from the request until its promotion, but not while the cluster refuses the removal', async () => {
   const times = { before: performance.now() }
   const { port, state, without } = rig({
     confirmKnown: async () => Object.assign(times, { learner: performance.now() }),
@@ -126,13 +126,51 @@ it('a node counts as removed from the request until its promotion, but only once
   Object.assign(state, { refuses: true, timeoutMs: 10 })
   await without('n1')
   times.asked = performance.now()
-  expect(absentAt()).toEqual([])
+  await expect.poll(absentAt, { interval: 2 }).toEqual([])
   state.refuses = false
   await port.settle(LONG_MS)
   await without()
   await port.settle(LONG_MS)
   times.promoted = performance.now()
   expect(absentAt()).toEqual(['asked', 'learner'])
+})
+
+it('a node that waits for its removal until another has rejoined is still a voter', async () => {
+  const { port, state, without } = rig()
+  await without('n1')
+  Object.assign(state, { down: 'n1', timeoutMs: 10 })
+  await without('n2')
+  const waitingMs = performance.now()
+  state.down = ''
+  await port.settle(LONG_MS)
+  expect([waitingMs, performance.now()].map((ms) => port.wasNonVoter('n2', ms))).toEqual([false, true])
+})
+
+it('a node may have been removed if the cluster has not answered since the request', async () => {
+  let hasAsked = false
+  const { port, state, without } = rig({
+    members: async () =>
+      hasAsked ? Promise.reject(new Error('no leader')) : NODES.map((node) => ({ id: node, node, isLearner: false })),
+    remove: async () => {
+      hasAsked = true
+      throw new Error('timed out')
+    },
+  })
+  state.timeoutMs = 10
+  await without('n1')
+  expect(port.wasNonVoter('n1', performance.now())).toBe(true)
+})
+
+it('a refused removal does not count when a later fault removes the same node', async () => {
+  const { port, state, without } = rig()
+  Object.assign(state, { refuses: true, timeoutMs: 10 })
+  await without('n1')
+  await without()
+  await port.settle(LONG_MS)
+  const betweenMs = performance.now()
+  Object.assign(state, { refuses: false, timeoutMs: LONG_MS })
+  await without('n1')
+  expect([betweenMs, performance.now()].map((ms) => port.wasNonVoter('n1', ms))).toEqual([false, true])
 })
 
 it('a change of replicas leaves their servers running, and a node without a replica is still queried', async () => {
