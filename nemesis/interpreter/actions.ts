@@ -6,7 +6,14 @@ import { HarnessError } from '../../harness/core/errors.ts'
 import { FAMILY_VERBS } from '../../harness/core/faults/built-in.generated.ts'
 import { dependsOnLeader, type Fault } from '../../harness/core/faults/fault.ts'
 import type { FaultAction } from '../../harness/core/plan/step.ts'
-import { type Action, type FileLine, type NodeChoice, type PlanStep, WITHIN_NS } from '../../harness/core/plan/step.ts'
+import {
+  type Action,
+  type FileLine,
+  isNamed,
+  type NodeChoice,
+  type PlanStep,
+  WITHIN_NS,
+} from '../../harness/core/plan/step.ts'
 import { actionText } from '../../harness/core/plan/text.ts'
 import type { Random } from '../../harness/core/random.ts'
 import { type Roles, roleNames } from '../../harness/core/roles.ts'
@@ -190,11 +197,6 @@ export function* inject(
     flapNs: action.flapNs,
     held: trap?.held,
   })
-}
-
-function isNamed(node: string, choice: NodeChoice = []): boolean {
-  if (typeof choice === 'string') return choice === node || choice === 'all'
-  return !('role' in choice) && choice.some((each) => isNamed(node, each))
 }
 
 function verbOf(action: FaultAction): string {

@@ -6,13 +6,14 @@ import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
 import type { HeldLine } from '../../harness/core/faults/held-lines.ts'
 import type { FaultAction, NodeChoice, PlanStep, Trigger } from '../../harness/core/plan/step.ts'
-import { IT } from '../../harness/core/plan/step.ts'
+import { IT, isNamed } from '../../harness/core/plan/step.ts'
 import { actionText } from '../../harness/core/plan/text.ts'
 import type { Host, Task } from '../tasks/ask.ts'
 import { Mistake } from './mistake.ts'
 import type { Fired } from './triggers.ts'
 
 type Trapped = Extract<Trigger, { readonly on: 'file' | 'log' }>
+type FamilyOf = (type: string) => FaultFamily | undefined
 
 /** Ordeal's file system holds a server's call on a file for at most this long. */
 const CALL_HELD_NS = 10e9
@@ -81,19 +82,11 @@ function patternOf({ pattern, flags }: Trigger & { readonly on: 'log' }): Pick<H
 }
 
 /** Returns the step's trigger, which a `hold` makes exact. Throws Mistake if the step cannot act while the thread waits. */
-export function triggerOf(
-  { action, afterNs = 0 }: PlanStep,
-  when: Trigger,
-  familyOf: (type: string) => FaultFamily | undefined,
-): Trigger {
-  const family = action.do === 'fault' ? familyOf(action.family) : undefined
-  if (when.on === 'file' && action.do === 'fault' && afterNs < CALL_HELD_NS && freezesCaught(family, action, when))
-    throw new Mistake(
-      `'${action.family}' cannot freeze a server while its call on a file is held`,
-      'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
-    )
+export function triggerOf(step: PlanStep, when: Trigger, familyOf: FamilyOf): Trigger {
+  if (when.on === 'file') refuseFreezing(step, when, familyOf)
   if (when.on !== 'log') return when
-  const isHold = action.do === 'fault' && family?.needs.includes('lines') === true
+  const { action, afterNs = 0 } = step
+  const isHold = action.do === 'fault' && familyOf(action.family)?.needs.includes('lines') === true
   if (!isHold && when.isExact !== true) return when
   if (afterNs > 0)
     throw new Mistake(
@@ -113,14 +106,22 @@ export function triggerOf(
   return { ...when, isExact: true }
 }
 
-/** Returns true if the fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
-function freezesCaught(
-  family: FaultFamily | undefined,
-  action: { readonly nodes: NodeChoice },
-  when: Trapped,
-): boolean {
+/** Throws Mistake if the step's first fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
+function refuseFreezing({ action, afterNs = 0 }: PlanStep, when: Trapped, familyOf: FamilyOf): void {
+  if (afterNs >= CALL_HELD_NS) return
+  const firstSteps =
+    action.do === 'steps' ? action.bodies.flatMap((body) => (Array.isArray(body) && body[0]) || []) : []
+  for (const first of firstSteps)
+    if (first.when === undefined && first.atNs === undefined) refuseFreezing(first, when, familyOf)
+  if (action.do !== 'fault') return
+  const family = familyOf(action.family)
   const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
-  return freezes && (action.nodes === 'all' || namesCaught(action, when))
+  const hitsCaught = isNamed(IT, action.nodes) || when.nodes?.every((node) => isNamed(node, action.nodes)) === true
+  if (freezes && hitsCaught)
+    throw new Mistake(
+      `'${action.family}' cannot freeze a server while its call on a file is held`,
+      'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
+    )
 }
 
 /** Returns true if the fault names exactly the node that the trap will catch. */

@@ -29,6 +29,12 @@ export const NODE_WORDS = ['leader', 'follower', 'followers', 'one', 'random', '
 /** In a plan, the word `it` names the node at which the latest trigger fired. */
 export const IT = 'it'
 
+/** Returns true if the choice has this word or `all`, whatever roles the nodes have. */
+export function isNamed(node: string, choice: NodeChoice = []): boolean {
+  if (typeof choice === 'string') return choice === node || choice === 'all'
+  return !('role' in choice) && choice.some((each) => isNamed(node, each))
+}
+
 /** An event that a step waits for. `nodes` holds names of nodes or of roles, and limits where the event may happen. */
 export type Trigger =
   | { readonly on: 'new-leader' }

@@ -48,8 +48,15 @@ describe('a step that waits for a call on a file', () => {
     ])
   })
 
-  it.each(['it', 'all', 'n1'])('is refused before it runs if it would pause %s at a held call of n1', async (pause) => {
-    await expect(staged([{ when: { ...when, node: 'n1' }, pause, for: '1s' }])).rejects.toMatchObject({
+  it.each([
+    { pause: 'it' },
+    { pause: 'all' },
+    { pause: 'n1' },
+    { pause: ['n1', 'n2'] },
+    { pause: ['it', 'n2'] },
+    { steps: [{ pause: 'it' }] },
+  ])('is refused before it runs if it has %j at a held call of n1', async (action) => {
+    await expect(staged([{ when: { ...when, node: 'n1' }, ...action }])).rejects.toMatchObject({
       code: 'PLAN_MISTAKE',
       message: expect.stringContaining("'pause' cannot freeze a server while its call on a file is held"),
     })
