@@ -57,6 +57,18 @@ describe('the analysis of an exploration', () => {
     expect(suiteText(alsoOnExt4, 'out/index.html')).not.toContain('POSIX')
   })
 
+  it('joins the faults that are not possible in the terminal, and gives each reason on the page', () => {
+    const impossible = ['cpu', 'rate'].map((type) => ({ what: [type], why: `It has no ${type}.`, isImpossible: true }))
+    const [cell] = RESULT.cells
+    const exploration = { ...cell.exploration, untested: [...impossible, ...cell.exploration.untested] }
+    const result = { ...RESULT, cells: [{ ...cell, exploration }] }
+    expect(suiteText(result, 'out/index.html')).toContain(`
+  untested       power and disk: To allow them, add --power-loss.
+                 cpu and rate: This is not possible here. The analysis says why.
+`)
+    expect(analysisPage(result, result.cells[0])).toContain('It has no rate.')
+  })
+
   it('ends the output of the terminal', () => {
     expect(suiteText(RESULT, 'out/index.html')).toBe(`
 ✗ 2 findings in 3 runs of store 1.0

@@ -13,6 +13,9 @@ import type { SearchSpace } from './search-space.ts'
 /** Damage after an unspecified fault breaks no promise, so a promised fault is drawn this many times as often. */
 const PROMISED_WEIGHT = 3
 
+/** The reason begins with these words if the system or its runtime lacks a fault. */
+export const IMPOSSIBLE = 'This is not possible here'
+
 /** Returns the draft with two to four families. The first takes nodes out, so that every test has failovers or restarts. */
 export function withFamilies(start: Draft, space: SearchSpace, random: Random): Draft {
   let draft = start
@@ -72,16 +75,16 @@ export function madeSafe(draft: Draft, { type }: BuiltInFamily, { hasFiles }: Se
 export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSpace): string | undefined {
   const { system, scenario } = draft.run
   const { needs, targets, minNodes = 1 } = family
-  if (family.beyondPromises === true) return 'No system promises anything under them, so they are never drawn.'
+  if (family.beyondPromises === true) return 'No system promises anything under such a fault, so it is never drawn.'
   const [lack] = whyNotInjected(family, system, scenario)
-  if (lack !== undefined) return `This is not possible here: ${lack}.`
+  if (lack !== undefined) return `${IMPOSSIBLE}: ${lack}.`
   if (needs.includes('clock') && !toleratesMonotonicSkew(system))
     return `${system.name} does not say that it tolerates a skewed monotonic clock.`
   const cluster = { nodes: testedCount(scenario), hasLeader: system.leader !== undefined }
   if (cluster.nodes < minNodes || !targets.some((target) => isPossibleTarget(target, cluster)))
     return 'This needs more nodes.'
   if (madeSafe(draft, family, space) === undefined)
-    return `With these settings, ${system.name} promises nothing under them.`
+    return `With these settings, ${system.name} promises nothing under such a fault.`
   const endsServer = needs.includes('disk') || (needs.includes('process') && !family.effects?.includes('pauses-node'))
   if (endsServer && !space.keepsData)
     return 'The servers are not known to keep their data through a restart. Give them a folder under `data`, or a volume.'

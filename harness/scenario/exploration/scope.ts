@@ -2,9 +2,10 @@
 import { BUILT_IN_FAMILIES } from '../../../nemesis/index.ts'
 import { partOf } from '../../core/configuration.ts'
 import type { ExplorationScope } from '../../core/results/exploration.ts'
+import { testedCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { ATTACHED } from '../../plugins/attached-system.ts'
-import { whyNotDrawn } from './draw-families.ts'
+import { IMPOSSIBLE, whyNotDrawn } from './draw-families.ts'
 import type { SearchSpace } from './search-space.ts'
 
 /** Ordeal observes these events itself, on any system. */
@@ -15,10 +16,10 @@ export const COMMON_EVENTS = {
 
 export function scopeOf(space: SearchSpace): ExplorationScope {
   const { starts, variations, fixed, sizes } = space
-  const drafts = starts.flatMap((start) => [
-    start,
-    ...[...new Set(sizes)].flatMap((nodes) => start.with({ nodes: String(nodes) }) ?? []),
-  ])
+  // A draw keeps the usual size if none is declared, or if the declared one is refused.
+  const drafts = starts.flatMap((start) =>
+    sizes.length === 0 ? start : [...new Set(sizes)].map((nodes) => start.with({ nodes: String(nodes) }) ?? start),
+  )
   const examined = BUILT_IN_FAMILIES.map((family) => {
     const reasons = drafts.map((draft) => whyNotDrawn(family, draft, space))
     return { type: family.type, why: reasons.includes(undefined) ? undefined : reasons[0] }
@@ -26,16 +27,25 @@ export function scopeOf(space: SearchSpace): ExplorationScope {
   const hasOwnFaults = fixed.options.nemesis !== undefined
   const byReason = Map.groupBy(hasOwnFaults ? [] : examined, ({ why }) => why)
   const typesOf = (families: typeof examined = []) => families.map(({ type }) => type)
+  const hasPeers = drafts.some(({ run }) => testedCount(run.scenario) > 1)
   return {
     subject: subjectOf(starts[0].run.scenario),
     workloads: [...new Set(starts.map(({ run }) => run.scenario.workload))],
     faults: typesOf(byReason.get(undefined)),
-    events: [...Object.keys(variations.events ?? {}), ...Object.values(COMMON_EVENTS)],
+    events: [
+      ...Object.keys(variations.events ?? {}),
+      ...(hasPeers ? [COMMON_EVENTS.failover] : []),
+      COMMON_EVENTS.restart,
+    ],
     untested: [
-      ...[...byReason].flatMap(([why, families]) => (why === undefined ? [] : { what: typesOf(families), why })),
+      ...[...byReason].flatMap(([why, families]) => (why === undefined ? [] : undrawn(typesOf(families), why))),
       ...unusableSettings(space),
     ],
   }
+}
+
+function undrawn(faults: string[], why: string): ExplorationScope['untested'][number] {
+  return { what: faults, why, ...(why.startsWith(IMPOSSIBLE) && { isImpossible: true }) }
 }
 
 /** A declared setting may not exist in this version, may be misspelled, or may belong to servers that ordeal does not configure. */
@@ -52,10 +62,10 @@ function unusableSettings({
     .map(({ name, assignment }) => {
       const refusal = starts[0].orError({ set: [...(starts[0].drawn.set ?? []), assignment] })
       if (fixed.settings.has(name) || (fixed.options.compose !== undefined && partOf(name) === 'server'))
-        return { assignment, why: 'Your own configuration decides them.' }
+        return { assignment, why: 'Your own configuration decides this.' }
       return {
         assignment,
-        why: refusal instanceof Error ? `They cannot be set: ${refusal.message}.` : 'They give up a guarantee.',
+        why: refusal instanceof Error ? `This cannot be set: ${refusal.message}.` : 'This gives up a guarantee.',
       }
     })
   return [...Map.groupBy(unusable, ({ why }) => why)].map(([why, same]) => ({

@@ -45,7 +45,8 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
   // A server may log the crash, survive it, and exit for another reason. So its last log lines must name the crash's error.
   const isFurtherExit = (failure: Doubt): boolean => {
     const { node = '', lines = [] } = failure.log ?? {}
-    const namesError = lines.some((line) => line.includes(error))
+    // The name of an error leaves out parts of what was logged, so only its words are compared.
+    const namesError = wordsOf(error.toLowerCase()).isSubsetOf(wordsOf(lines.join(' ').toLowerCase()))
     return failure.code === EXITED && namesError && isWithCrashOn(failure, node, firstOnOthersNs[node])
   }
   return failures.filter((failure) => isWithCrashOn(failure, first.node, first.timeNs) || isFurtherExit(failure))

@@ -146,7 +146,7 @@ export function neverReachedSentences(exploration: ExplorationResult): readonly 
   ]
 }
 
-export function untestedSentences({ untested }: ExplorationResult): readonly string[] {
+export function untestedSentences({ untested }: Pick<ExplorationResult, 'untested'>): readonly string[] {
   return untested.map(({ what, why }) => `${listed(what)}: ${why}`)
 }
 

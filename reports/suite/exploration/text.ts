@@ -25,7 +25,7 @@ const WIDTH = 78
 const LABEL_WIDTH = 15
 const NUMBER_WIDTH = 4
 const HOW_TO_SHRINK =
-  "Shrinking gets a third of --budget, and needs two minutes or more for a finding. You can also give a finding's folder to `ordeal shrink`."
+  'To shrink a finding, run `ordeal shrink FOLDER --anomaly NAME`. A search with --budget spends a third of it on that, and needs two minutes or more for a finding.'
 
 /** `out` is the path of the result's folder with a closing slash, and `page` is the name of the analysis in it. */
 export function analysisText(exploration: ExplorationResult, status: Status, out: string, page: string): string {
@@ -44,10 +44,21 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
       [inconclusiveText(exploration), commonest && `For example: ${commonest}`].flatMap((each) => each ?? []),
     ),
     ...labelled('never reached', neverReachedSentences(exploration)),
-    ...labelled('untested', untestedSentences(exploration)),
+    ...labelled('untested', untestedSentences({ untested: withImpossibleJoined(exploration.untested) })),
     `${'analysis'.padEnd(LABEL_WIDTH)}${out}${page}`,
   ]
   return [`${STATUS_SYMBOL[status]} ${explorationHeadline(exploration)}`, ...lines].map(visibleLine).join('\n  ')
+}
+
+/** A local process lacks most faults, each for its own reason, and these reasons would fill the terminal. */
+function withImpossibleJoined(untested: ExplorationResult['untested']): ExplorationResult['untested'] {
+  const impossible = untested.filter(({ isImpossible }) => isImpossible)
+  if (impossible.length < 2) return untested
+  const joined = {
+    what: impossible.flatMap(({ what }) => what),
+    why: 'This is not possible here. The analysis says why.',
+  }
+  return [...untested.filter(({ isImpossible }) => !isImpossible), joined]
 }
 
 function findingLines(

@@ -199,6 +199,12 @@ describe("an exploration of the user's definition", () => {
     expect(whyUntested(space, 'kill')).toContain('`data`')
   })
 
+  it('expects no failover of a single node', async () => {
+    const scopes = [1, 3].map(async (size) => scopeOf(await loadSearchSpace(own({ explore: { nodes: [size] } }))))
+    const events = (await Promise.all(scopes)).map(({ events }) => events.some((each) => each.includes('took over')))
+    expect(events).toEqual([false, true])
+  })
+
   it('refuses a declaration of the wrong shape', () => {
     expect(() => own({ explore: { thresholds: { batch: [] } } })).toThrow(/explore\.thresholds\.batch/)
   })

@@ -121,6 +121,15 @@ describe('the findings of one run', () => {
     expect(namesIn({ ...doubting(EXITED, other), crashes, exits })).toEqual(names)
   })
 
+  it('include the exit of another server if the name of the error leaves out parts of the logged line', () => {
+    const lines = ['panic: tocommit(12) is out of range [lastIndex(3)]']
+    const other = { ...EXITED, sentence: 'n2 exited', log: { node: 'n2', lines } }
+    const error = 'tocommit … is out of range …'
+    const crashes = crashAt(14, { error, counts: { n1: 1, n2: 1 }, firstOnOthersNs: { n2: 29 * S } })
+    const exits = [...exitsAt(14.2), { node: 'n2', timeNs: 30 * S }]
+    expect(namesIn({ ...doubting(EXITED, other), crashes, exits })).toEqual([NAME])
+  })
+
   it.each([
     ['posix', 14, true],
     ['posix', 1, undefined],
