@@ -33,7 +33,7 @@ export function crashText(crash: Crash, record: WithCrashes): string {
   return [
     `${first.node}${total > 1 && when !== '' ? ' first' : ''}${when}, ${often}: ${process === undefined ? '' : `${process}, `}${whatCrashed(crash)}.`,
     'faults' in record && timeNs !== undefined && timeNs >= 0 && timingOf(first.node, timeNs, total, record),
-    isOfObservation && 'Ordeal calls this code only to observe the cluster, so the crash fails nothing.',
+    isOfObservation && 'Ordeal calls this code only to observe or manage the cluster, so the crash fails nothing.',
   ]
     .filter(Boolean)
     .join(' ')

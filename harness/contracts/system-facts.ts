@@ -101,7 +101,7 @@ export type SystemFacts = {
   readonly exitsWhenCutOff?: true
   /** The lines of the servers' logs that fail a run, and the crashes to ignore. */
   readonly logs?: LogRules
-  /** Returns whether a crash of this process, with these functions on its stack, is in code that ordeal calls only to observe the cluster. */
+  /** Returns whether a crash of this process, with these functions on its stack, is in code that ordeal calls only to observe or manage the cluster. */
   readonly isCrashOfObservation?: (process: string | undefined, frames: readonly string[]) => boolean
   /** Returns whether this node is a replica that refuses writes. Transactional workloads only read from such a node. */
   readonly onlyReads?: (node: string) => boolean

@@ -41,7 +41,7 @@ export type Crash = {
   readonly firstOnOthersNs?: { readonly [node: string]: number }
   /** The lines match a pattern with which the user's definition or compose file fails a run. */
   readonly isOfPattern?: true
-  /** The crash is in a part of the server that ordeal calls only to observe the cluster, so it fails nothing. */
+  /** The crash is in a part of the server that ordeal calls only to observe or manage the cluster, so it fails nothing. */
   readonly isOfObservation?: true
 }
 

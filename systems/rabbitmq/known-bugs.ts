@@ -67,7 +67,7 @@ export const knownBugs: readonly KnownBug[] = [
   },
 ]
 
-/** These functions make the answer to a GET of the management API. Ordeal sends those only to ask for the state of the cluster. */
+/** These functions answer a GET of the management API, or encode any of its answers. A crash in them ends only that request. */
 const ANSWERS_GET =
   /^(cowboy_rest:set_resp_body|rabbit_mgmt_util:reply0?|rabbit_mgmt_wm_\w+:to_json|(rabbit_mgmt_wm_quorum_queue_status|thoas_encode):\w+)$/
 

@@ -9,6 +9,11 @@ import { changeMember, members, queues } from './management.ts'
 import { firstQueue } from './status.ts'
 
 const CALL_MS = 3_000
+/**
+ * A node starts the new replica, and then waits 30 s or more for a quorum. If the connection closes meanwhile, the replica stays behind
+ * and blocks every later try. So ordeal waits long, or it would cause that bug itself.
+ */
+const ADD_MS = 60_000
 /** A new member gets entries but has no vote. The leader promotes it by itself once it has caught up. */
 const LEARNERS: readonly unknown[] = ['promotable', 'non_voter']
 
@@ -45,16 +50,16 @@ export function membership(
     })
   }
 
-  const change = (how: 'add' | 'delete', node: string) =>
-    ask((address, name) => api.changeMember(address, name, how, erlangName(node), CALL_MS)).then(current)
+  const change = (how: 'add' | 'delete', node: string, deadlineMs: number) =>
+    ask((address, name) => api.changeMember(address, name, how, erlangName(node), deadlineMs)).then(current)
 
   return {
     keepsServers: true,
     members: current,
-    remove: ({ node }) => change('delete', node),
+    remove: ({ node }) => change('delete', node, CALL_MS),
     addLearner(node) {
       learners.add(node)
-      return change('add', node)
+      return change('add', node, ADD_MS)
     },
     async promote({ node }) {
       const all = await current()

@@ -73,7 +73,7 @@ const occurrenceSchema = v.object({
   faultsBefore: whole,
   /** If present, the run broke no promise, and this sentence says why. */
   unspecified: v.exactOptional(v.string()),
-  /** The crash is in code that ordeal calls only to observe the cluster, so it fails nothing. */
+  /** The crash is in code that ordeal calls only to observe or manage the cluster, so it fails nothing. */
   isOfObservation: v.exactOptional(v.literal(true)),
   /** The finding came after a power loss on disks that keep only what POSIX promises. */
   isAfterStrictLoss: v.exactOptional(v.literal(true)),

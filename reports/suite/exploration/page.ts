@@ -83,7 +83,7 @@ export function analysisPage(
 
 const UNSPECIFIED =
   'These break no promise that ordeal knows of, so they fail nothing. With --fail-on-unspecified they do.'
-const OF_OBSERVATION = 'Ordeal calls this code only to observe the cluster, so these crashes fail nothing.'
+const OF_OBSERVATION = 'Ordeal calls this code only to observe or manage the cluster, so these crashes fail nothing.'
 
 function banner(result: SuiteResult, cell: CellResult, findings: readonly ShownFinding[]): Markup {
   const exploration = cell.exploration as ExplorationResult

@@ -8,7 +8,7 @@ import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
 const NODES = ['n1', 'n2', 'n3'].map((name) => ({ name, address: name }))
 
 function rig() {
-  const state = { silent: '', members: { n1: 'voter', n2: 'voter', n3: 'voter' }, calls: [] }
+  const state = { silent: '', members: { n1: 'voter', n2: 'voter', n3: 'voter' }, calls: [], deadlineMs: 0 }
   const result = { exitCode: 0, stdout: '{ok, rabbit@n1}', stderr: '' }
   const answer = async (address: string, value: unknown) => {
     if (address === state.silent) throw new Error('no answer')
@@ -21,7 +21,8 @@ function rig() {
         address,
         Object.entries(state.members).map(([node, Membership]) => ({ 'Node Name': `rabbit@${node}`, Membership })),
       ),
-    async changeMember(address, name, change, node) {
+    async changeMember(address, name, change, node, deadlineMs) {
+      state.deadlineMs = deadlineMs
       await answer(address, state.calls.push(`${change} ${node} of ${name} at ${address}`))
       if (change === 'add') state.members[node.slice(-2)] = 'promotable'
       else delete state.members[node.slice(-2)]
@@ -46,6 +47,12 @@ describe('the members of a quorum queue', () => {
     state.members.n2 = 'voter'
     expect(shown(await cluster.promote(second))).toBe('n1 n3 n2')
     expect(state.calls).toEqual(['delete rabbit@n2 of k0 at n1', 'add rabbit@n2 of k0 at n1'])
+  })
+
+  it("are added with a deadline beyond the server's own 30 s, because a closed connection would interrupt the change", async () => {
+    const { state, cluster } = rig()
+    await cluster.addLearner('n2')
+    expect(state.deadlineMs).toBeGreaterThan(30_000)
   })
 
   it('keep their kind while their node is down, which RabbitMQ reports as no kind', async () => {

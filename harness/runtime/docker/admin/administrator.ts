@@ -3,7 +3,7 @@
  * ports `admin` and `version`.
  */
 import type { Exec } from '../../../contracts/administration.ts'
-import type { AsyncCluster } from '../../../contracts/cluster.ts'
+import type { AsyncCluster, RecoveryChecks } from '../../../contracts/cluster.ts'
 import type { ClusterLayout, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'
 import type { WatchCluster } from '../../../contracts/watch.ts'
@@ -57,16 +57,13 @@ export class Administrator {
     const direction = { from: layout.version ?? '', to: upgrade?.version ?? '' }
     const members = membership && new MembersPort(cluster.nodes, membership, servers, timing)
     const versions = versioning && new VersionPort(cluster.nodes, direction, versioning, servers, timing)
+    // Only current members are queried, because a removed etcd 3.7.4 panics at a status request (etcd-io/etcd#21966).
+    const current = () => layout.nodes.filter(({ name }) => members?.isRemoved(name) !== true)
+    const questions = systemQuestions(system, current, layout.settings, { stopped: signal, watch: cluster.watch })
+    const asked: AsyncCluster = { ...cluster, ...questions }
     return {
-      ...cluster,
-      // Only current members are queried, because a removed etcd 3.7.4 panics at a status request (etcd-io/etcd#21966).
-      ...systemQuestions(
-        system,
-        () => layout.nodes.filter(({ name }) => members?.isRemoved(name) !== true),
-        layout.settings,
-        { stopped: signal, watch: cluster.watch },
-      ),
-      ...(members && this.#withMembers(cluster, members)),
+      ...asked,
+      ...(members && this.#withMembers(asked, members)),
       ports: withPorts(servers.guard(cluster.ports), members, versions),
       versions: { ...cluster.versions, ...(upgrade && { 'upgrade to': `${upgrade.version} ${upgrade.image}` }) },
       lost: AbortSignal.any([servers.failed, cluster.lost ?? []].flat()),
@@ -81,11 +78,12 @@ export class Administrator {
   }
 
   #withMembers(
-    { ready, saveRaftLogs, watch }: AsyncCluster,
+    { ready, recovery, saveRaftLogs, watch }: AsyncCluster,
     members: MembersPort,
-  ): Pick<AsyncCluster, 'ready' | 'saveRaftLogs' | 'watch'> {
+  ): Pick<AsyncCluster, 'ready' | 'recovery' | 'saveRaftLogs' | 'watch'> {
     return {
       ...(watch && { watch: withNonVoters(watch, members) }),
+      ...(recovery && { recovery: withJoins(recovery, members) }),
       async ready(deadlineMs, limitMs) {
         const reason = await members.settle(deadlineMs)
         if (reason !== undefined) throw new EnvironmentError('NOT_READY', reason)
@@ -102,6 +100,17 @@ export class Administrator {
         },
       }),
     }
+  }
+}
+
+/** A cluster that serves has still not recovered if it lacks a member. Other stuck nodes come first, since a join may only be waiting for them. */
+function withJoins(recovery: RecoveryChecks, members: MembersPort): RecoveryChecks {
+  return {
+    ...recovery,
+    async stuck(deadlineMs) {
+      const stuck = await recovery.stuck(deadlineMs)
+      return stuck.length > 0 ? stuck : members.stuck
+    },
   }
 }
 

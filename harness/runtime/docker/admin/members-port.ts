@@ -13,6 +13,7 @@ import type { Member, Membership } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { sleep, until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
+import type { StuckNode } from '../../../core/results/liveness.ts'
 import { Removals } from './removals.ts'
 import type { NodeServers, Timing } from './servers.ts'
 
@@ -47,6 +48,12 @@ export class MembersPort {
   /** The nodes that should be voters but are not yet. */
   get joining(): readonly string[] {
     return this.#wanted.filter((name) => this.#members?.every(({ node, isLearner }) => node !== name || isLearner))
+  }
+
+  /** The nodes that are still joining, each with the last error of a membership change. */
+  get stuck(): readonly StuckNode[] {
+    const reason = `it has not joined the cluster again (last error: ${this.#lastError})`
+    return this.joining.map((node) => ({ node, reason }))
   }
 
   /** Returns true if the node's server is no longer part of the cluster. */
