@@ -107,12 +107,14 @@ export function triggerOf(step: PlanStep, when: Trigger, familyOf: FamilyOf): Tr
 }
 
 /** Throws Mistake if the step's first fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
-function refuseFreezing({ action, afterNs = 0 }: PlanStep, when: Trapped, familyOf: FamilyOf): void {
-  if (afterNs >= CALL_HELD_NS) return
-  const firstSteps =
-    action.do === 'steps' ? action.bodies.flatMap((body) => (Array.isArray(body) && body[0]) || []) : []
-  for (const first of firstSteps)
-    if (first.when === undefined && first.atNs === undefined) refuseFreezing(first, when, familyOf)
+function refuseFreezing({ action, afterNs = 0 }: PlanStep, when: Trapped, familyOf: FamilyOf, heldNs = 0): void {
+  const delayNs = heldNs + afterNs
+  if (delayNs >= CALL_HELD_NS) return
+  // Among parallel steps, another fault may come first and release the call.
+  const [body] = action.do === 'steps' && action.bodies.length === 1 ? action.bodies : []
+  const first = typeof body === 'function' ? undefined : body?.[0]
+  if (first !== undefined && first.when === undefined && first.atNs === undefined)
+    refuseFreezing(first, when, familyOf, delayNs)
   if (action.do !== 'fault') return
   const family = familyOf(action.family)
   const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true

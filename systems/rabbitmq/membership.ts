@@ -10,10 +10,11 @@ import { firstQueue } from './status.ts'
 
 const CALL_MS = 3_000
 /**
- * A node starts the new replica, and then waits 30 s or more for a quorum. If the connection closes meanwhile, the replica stays behind
- * and blocks every later try. So ordeal waits long, or it would cause that bug itself.
+ * A change waits 30 s or more for a quorum. If its connection closes meanwhile, it stops halfway, and a replica may stay behind that
+ * blocks every later try. So ordeal waits long, or it would cause that bug itself.
  */
-const ADD_MS = 60_000
+const CHANGE_MS = 60_000
+const NOT_FOUND = 404
 /** A new member gets entries but has no vote. The leader promotes it by itself once it has caught up. */
 const LEARNERS: readonly unknown[] = ['promotable', 'non_voter']
 
@@ -36,6 +37,8 @@ export function membership(
       return await question(address, queue)
     } catch (error) {
       turn++
+      // A workload may delete the queue. Its removed replica could then never rejoin, so the next call picks a queue anew.
+      if (error instanceof Error && error.cause === NOT_FOUND) queue = undefined
       throw error
     }
   }
@@ -50,16 +53,16 @@ export function membership(
     })
   }
 
-  const change = (how: 'add' | 'delete', node: string, deadlineMs: number) =>
-    ask((address, name) => api.changeMember(address, name, how, erlangName(node), deadlineMs)).then(current)
+  const change = (how: 'add' | 'delete', node: string) =>
+    ask((address, name) => api.changeMember(address, name, how, erlangName(node), CHANGE_MS)).then(current)
 
   return {
     keepsServers: true,
     members: current,
-    remove: ({ node }) => change('delete', node, CALL_MS),
+    remove: ({ node }) => change('delete', node),
     addLearner(node) {
       learners.add(node)
-      return change('add', node, ADD_MS)
+      return change('add', node)
     },
     async promote({ node }) {
       const all = await current()

@@ -24,8 +24,10 @@ import {
 const WIDTH = 78
 const LABEL_WIDTH = 15
 const NUMBER_WIDTH = 4
-const HOW_TO_SHRINK =
-  'To shrink a finding, run `ordeal shrink FOLDER --anomaly NAME`. A search with --budget spends a third of it on that, and needs two minutes or more for a finding.'
+const HOW_TO_SHRINK = [
+  'To shrink a finding, run `ordeal shrink FOLDER --anomaly NAME`.',
+  'A search spends a third of its --budget on that, and needs two minutes or more for a finding.',
+]
 
 /** `out` is the path of the result's folder with a closing slash, and `page` is the name of the analysis in it. */
 export function analysisText(exploration: ExplorationResult, status: Status, out: string, page: string): string {
@@ -36,7 +38,7 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
   const isUnshrunk = counting.some(({ followUp, known }) => followUp === undefined && known === undefined)
   const lines = [
     ...counting.flatMap((finding, i) => findingLines(finding, i + 1, exploration, out)),
-    ...labelled('not shrunk', isUnshrunk ? [HOW_TO_SHRINK] : []),
+    ...labelled('not shrunk', isUnshrunk ? HOW_TO_SHRINK : []),
     ...labelled('unspecified', unspecified.map(inShort)),
     ...labelled('harmless', ofObservation.map(inShort)),
     ...labelled(

@@ -62,6 +62,14 @@ describe('a step that waits for a call on a file', () => {
     })
   })
 
+  it.each([
+    { parallel: [{ kill: 'n2' }, { after: '1s', pause: 'it' }] },
+    { after: '6s', steps: [{ after: '6s', pause: 'it' }] },
+  ])('may pause the server once its call is released, as with %j', async (action) => {
+    const run = await staged([{ when: { ...when, node: 'n1' }, ...action }], { events: { 100: call('n1', 0) } })
+    expect(run.done).toContainEqual(expect.stringContaining('pause n1'))
+  })
+
   it('may pause another server', async () => {
     const run = await staged([{ when: { ...when, node: 'n1' }, pause: 'n2' }], { events: { 100: call('n1', 0) } })
     expect(run.done).toEqual(['0 trap n1', '100 pause n2', '100 release n1'])

@@ -49,10 +49,28 @@ describe('the members of a quorum queue', () => {
     expect(state.calls).toEqual(['delete rabbit@n2 of k0 at n1', 'add rabbit@n2 of k0 at n1'])
   })
 
-  it("are added with a deadline beyond the server's own 30 s, because a closed connection would interrupt the change", async () => {
+  it("are changed with a deadline beyond the server's own 30 s, because a closed connection would interrupt the change", async () => {
     const { state, cluster } = rig()
+    await cluster.remove({ node: 'n2' })
+    expect(state.deadlineMs).toBeGreaterThan(30_000)
     await cluster.addLearner('n2')
     expect(state.deadlineMs).toBeGreaterThan(30_000)
+  })
+
+  it('are those of the next queue once the workload has deleted the first', async () => {
+    let names = ['k1', 'k2']
+    const api = {
+      queues: async () => names.map((name) => ({ name })),
+      members: async (_, name) => {
+        if (!names.includes(name)) throw new Error('HTTP 404', { cause: 404 })
+        return [{ 'Node Name': name === 'k1' ? 'rabbit@n1' : 'rabbit@n2', Membership: 'voter' }]
+      },
+    }
+    const cluster = membership(NODES, undefined, api)
+    expect(shown(await cluster.members())).toBe('n1')
+    names = ['k2']
+    await expect(cluster.members()).rejects.toThrow('404')
+    expect(shown(await cluster.members())).toBe('n2')
   })
 
   it('keep their kind while their node is down, which RabbitMQ reports as no kind', async () => {
