@@ -29,7 +29,7 @@ export type WatchedEvent = {
   readonly thread?: ServerThread
   /** A start or an exit has this if the engine starts the server again by itself. */
   readonly hasRestartPolicy?: true
-  /** Returns true if the node was, or may have been, removed or a learner at this exit. Ask late, because the outcome of a removal may come afterwards. */
+  /** Returns true if a membership change may have taken the node's vote by the time of this exit. Call it late, since that is known only afterwards. */
   readonly wasNonVoter?: () => boolean
   readonly ending?: ExitDetails
 }

@@ -68,9 +68,9 @@ export const knownBugs: readonly KnownBug[] = [
 ]
 
 /** These functions answer a GET of the management API, or encode any of its answers. A crash in them ends only that request. */
-const ANSWERS_GET =
+const MAKES_ANSWER =
   /^(cowboy_rest:set_resp_body|rabbit_mgmt_util:reply0?|rabbit_mgmt_wm_\w+:to_json|(rabbit_mgmt_wm_quorum_queue_status|thoas_encode):\w+)$/
 
 export function isCrashOfObservation(process: string | undefined, frames: readonly string[]): boolean {
-  return process === 'cowboy_stream_h' && frames.some((frame) => ANSWERS_GET.test(frame))
+  return process === 'cowboy_stream_h' && frames.some((frame) => MAKES_ANSWER.test(frame))
 }

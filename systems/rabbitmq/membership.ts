@@ -37,7 +37,7 @@ export function membership(
       return await question(address, queue)
     } catch (error) {
       turn++
-      // A workload may delete the queue. Its removed replica could then never rejoin, so the next call picks a queue anew.
+      // If the workload has deleted the queue, its removed replica can never be added back. So the next call chooses another queue.
       if (error instanceof Error && error.cause === NOT_FOUND) queue = undefined
       throw error
     }

@@ -14,7 +14,7 @@ export const scopeSchema = v.object({
   workloads: texts,
   faults: texts,
   events: texts,
-  /** The faults and settings that no seed can draw, with the reason and the remedy. A fault is impossible if the system or its runtime lacks it. */
+  /** No seed can draw these faults and settings, and `why` explains that. `isImpossible` marks faults that the system or its runtime cannot inject. */
   untested: v.array(v.object({ what: texts, why: v.string(), isImpossible: v.exactOptional(v.literal(true)) })),
   failsOnUnspecified: v.exactOptional(v.literal(true)),
   /** The runs use the user's code or images, so another machine opens their folders only with --trust-plugins. */

@@ -13,7 +13,7 @@ import type { SearchSpace } from './search-space.ts'
 /** Damage after an unspecified fault breaks no promise, so a promised fault is drawn this many times as often. */
 const PROMISED_WEIGHT = 3
 
-/** The reason begins with these words if the system or its runtime lacks a fault. */
+/** If a system or its runtime cannot inject a fault, the sentence that says why no seed draws it begins with these words. */
 export const IMPOSSIBLE = 'This is not possible here'
 
 /** Returns the draft with two to four families. The first takes nodes out, so that every test has failovers or restarts. */

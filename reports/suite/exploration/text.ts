@@ -52,7 +52,7 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
   return [`${STATUS_SYMBOL[status]} ${explorationHeadline(exploration)}`, ...lines].map(visibleLine).join('\n  ')
 }
 
-/** A local process lacks most faults, each for its own reason, and these reasons would fill the terminal. */
+/** Most faults cannot be injected into a local process. A reason for each would fill the terminal, so they share one sentence. */
 function withImpossibleJoined(untested: ExplorationResult['untested']): ExplorationResult['untested'] {
   const impossible = untested.filter(({ isImpossible }) => isImpossible)
   if (impossible.length < 2) return untested
