@@ -39,6 +39,15 @@ describe('the analysis of an exploration', () => {
     )
   })
 
+  it('names the setting that the other run lacked, if both had the same workload', () => {
+    const java = { test: { ...TEST, workloadSettings: ['client=java'] } }
+    const result = resultOf([drawEntry(1, [LOSS], java), drawEntry(2, [finding('lost-write')])])
+    expect(suiteText(result, 'out/index.html').replace(/\s+/g, ' ')).toContain(
+      `It also came under the workload ${TEST.workload} without client=java (seed 2),`,
+    )
+    expect(analysisPage(result, result.cells[0])).toContain(`Seed 2</a>, with ${TEST.workload} without client=java:`)
+  })
+
   it('says so if the run of another workload broke no promise', () => {
     const open = finding('lost-write', { unspecified: 'The power failed.' })
     const result = resultOf([drawEntry(1, [LOSS]), drawEntry(2, [open], { test: { ...TEST, workload: 'watch' } })])
