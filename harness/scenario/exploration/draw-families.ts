@@ -13,8 +13,8 @@ import type { SearchSpace } from './search-space.ts'
 /** Damage after an unspecified fault breaks no promise, so a promised fault is drawn this many times as often. */
 const PROMISED_WEIGHT = 3
 
-/** If a system or its runtime cannot inject a fault, the sentence that says why no seed draws it begins with these words. */
-export const IMPOSSIBLE = 'This is not possible here'
+/** `isImpossible` is set if the system or its runtime cannot inject the fault at all. */
+export type WhyNotDrawn = { readonly why: string; readonly isImpossible?: true }
 
 /** Returns the draft with two to four families. The first takes nodes out, so that every test has failovers or restarts. */
 export function withFamilies(start: Draft, space: SearchSpace, random: Random): Draft {
@@ -71,13 +71,20 @@ export function madeSafe(draft: Draft, { type }: BuiltInFamily, { hasFiles }: Se
   return safe && disclaimerOf(type, safe.promises.rows) === undefined ? safe : undefined
 }
 
-/** Returns a sentence if the family cannot be added to this draft. */
-export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSpace): string | undefined {
+/** Returns the reason if the family cannot be added to this draft. */
+export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSpace): WhyNotDrawn | undefined {
+  if (family.beyondPromises === true)
+    return { why: 'No system promises anything under such a fault, so it is never drawn.' }
+  const [lack] = whyNotInjected(family, draft.run.system, draft.run.scenario)
+  if (lack !== undefined) return { why: `This is not possible here: ${lack}.`, isImpossible: true }
+  const why = whyUnfit(family, draft, space)
+  return why === undefined ? undefined : { why }
+}
+
+/** Returns a sentence if a family that could be injected does not fit this draft. */
+function whyUnfit(family: BuiltInFamily, draft: Draft, space: SearchSpace): string | undefined {
   const { system, scenario } = draft.run
   const { needs, targets, minNodes = 1 } = family
-  if (family.beyondPromises === true) return 'No system promises anything under such a fault, so it is never drawn.'
-  const [lack] = whyNotInjected(family, system, scenario)
-  if (lack !== undefined) return `${IMPOSSIBLE}: ${lack}.`
   if (needs.includes('clock') && !toleratesMonotonicSkew(system))
     return `${system.name} does not say that it tolerates a skewed monotonic clock.`
   const cluster = { nodes: testedCount(scenario), hasLeader: system.leader !== undefined }

@@ -5,7 +5,7 @@ import type { ExplorationScope } from '../../core/results/exploration.ts'
 import { testedCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { ATTACHED } from '../../plugins/attached-system.ts'
-import { IMPOSSIBLE, whyNotDrawn } from './draw-families.ts'
+import { whyNotDrawn } from './draw-families.ts'
 import type { SearchSpace } from './search-space.ts'
 
 /** Ordeal observes these events itself, on any system. */
@@ -22,10 +22,10 @@ export function scopeOf(space: SearchSpace): ExplorationScope {
   )
   const examined = BUILT_IN_FAMILIES.map((family) => {
     const reasons = drafts.map((draft) => whyNotDrawn(family, draft, space))
-    return { type: family.type, why: reasons.includes(undefined) ? undefined : reasons[0] }
+    return { type: family.type, reason: reasons.includes(undefined) ? undefined : reasons[0] }
   })
   const hasOwnFaults = fixed.options.nemesis !== undefined
-  const byReason = Map.groupBy(hasOwnFaults ? [] : examined, ({ why }) => why)
+  const byReason = Map.groupBy(hasOwnFaults ? [] : examined, ({ reason }) => reason?.why)
   const typesOf = (families: typeof examined = []) => families.map(({ type }) => type)
   const hasPeers = drafts.some(({ run }) => testedCount(run.scenario) > 1)
   return {
@@ -38,14 +38,10 @@ export function scopeOf(space: SearchSpace): ExplorationScope {
       COMMON_EVENTS.restart,
     ],
     untested: [
-      ...[...byReason].flatMap(([why, families]) => (why === undefined ? [] : undrawn(typesOf(families), why))),
+      ...[...byReason.values()].flatMap((same) => (same[0]?.reason ? { what: typesOf(same), ...same[0].reason } : [])),
       ...unusableSettings(space),
     ],
   }
-}
-
-function undrawn(faults: string[], why: string): ExplorationScope['untested'][number] {
-  return { what: faults, why, ...(why.startsWith(IMPOSSIBLE) && { isImpossible: true }) }
 }
 
 /** A declared setting may not exist in this version, may be misspelled, or may belong to servers that ordeal does not configure. */

@@ -199,6 +199,12 @@ describe("an exploration of the user's definition", () => {
     expect(whyUntested(space, 'kill')).toContain('`data`')
   })
 
+  it('tells a fault that cannot be injected from one that an option would allow', async () => {
+    const { untested } = scopeOf(await loadSearchSpace(own({})))
+    const isImpossible = (type) => untested.find(({ what }) => what.includes(type)).isImpossible
+    expect(['transfer', 'power'].map(isImpossible)).toEqual([true, undefined])
+  })
+
   it('expects no failover of a single node', async () => {
     const scopes = [1, 3].map(async (size) => scopeOf(await loadSearchSpace(own({ explore: { nodes: [size] } }))))
     const events = (await Promise.all(scopes)).map(({ events }) => events.some((each) => each.includes('took over')))
