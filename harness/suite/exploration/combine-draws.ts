@@ -1,6 +1,8 @@
 /** Makes the analysis of an exploration from the entries of all its shards. The same finding in many runs becomes one. */
+import { listed } from '../../../reports/format.ts'
 import {
   counts,
+  type DrawnTest,
   type DrawRecord,
   declaredWorkload,
   type ExplorationFinding,
@@ -113,13 +115,13 @@ function findingsOf(
 }
 
 function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownAnomalies): ExplorationFinding {
-  const byWorkload = Map.groupBy(seen.toSorted(compareExamples), ({ run }) => declaredWorkload(run.draw.test))
-  const [[best], ...others] = [...byWorkload.values()] as [Alike, ...Alike[]]
-  const { finding, run } = best
-  const apart = isNamedBySymptom(finding) ? others : []
-  const alike = seen.filter((each) => !apart.some((runs) => runs.includes(each)))
-  const reason = known[knownAs(finding, known) ?? '']
+  const sorted = seen.toSorted(compareExamples)
+  const [{ finding, run }] = sorted as Alike
   const { test, subject, command } = run.draw
+  const [, ...others] = Map.groupBy(sorted, (each) => workloadBeside(test, each.run.draw.test))
+  const apart = isNamedBySymptom(finding) ? others : []
+  const alike = seen.filter((each) => !apart.some(([, runs]) => runs.includes(each)))
+  const reason = known[knownAs(finding, known) ?? '']
   const { isAfterStrictLoss: _, ...shown } = finding
   return {
     ...shown,
@@ -134,11 +136,18 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   }
 }
 
-function otherRunOf(alike: Alike): OtherRun {
-  const [{ finding, run }] = alike
+/** Names the workload of a test so that it differs from the example's. A seed may also draw a workload's setting by itself. */
+function workloadBeside(example: DrawnTest, test: DrawnTest): string {
+  if (test.workload !== example.workload || test.workloadSettings !== undefined) return declaredWorkload(test)
+  const lacked = example.workloadSettings?.filter((setting) => !test.settings.includes(setting)) ?? []
+  return lacked.length === 0 ? declaredWorkload(example) : `${test.workload} without ${listed(lacked, 'or')}`
+}
+
+function otherRunOf([workload, alike]: readonly [string, readonly Seen[]]): OtherRun {
+  const [{ finding, run }] = alike as Alike
   const { rows, headline, unspecified, ofTry } = finding
   return {
-    workload: declaredWorkload(run.draw.test),
+    workload,
     seed: run.seed,
     ...(run.folder && { folder: shownIn(run.folder, finding) }),
     what: rows[0]?.text ?? headline,

@@ -17,7 +17,6 @@ import {
   followUpSentences,
   frequencyText,
   minutesText,
-  otherWorkloadText,
   type ShownFinding,
   testText,
 } from './sentences.ts'
@@ -71,16 +70,15 @@ function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content 
       'Found by',
       html`${linked(`Seed ${example.seed}`, example.folder)}: ${testText(example.test)}.${ofVersion} ${tryText(finding)}`,
     ],
-    ...otherWorkloads.map((other) => ['Also in', otherRun(other, finding)] as const),
+    ...otherWorkloads.map((other) => ['Also in', otherRun(other)] as const),
     ['Repeated', followUpSentences(followUp)],
     ['Settings', settings.length > 0 && settings.map((each) => html`${tag('setting', each)} `)],
   ]
   return all.map(([term, description]) => description && definition(term, description))
 }
 
-function otherRun(other: OtherRun, finding: ShownFinding): Content {
-  const workload = otherWorkloadText(other, finding)
-  const { seed, folder, what, unspecified, ofTry } = other
+function otherRun(other: OtherRun): Content {
+  const { workload, seed, folder, what, unspecified, ofTry } = other
   const run = ofTry === undefined ? `Seed ${seed}` : `A try after seed ${seed}`
   return html`${linked(run, folder)}, with ${workload}: ${what} ${unspecified} ${bugsText(other)}`
 }

@@ -9,7 +9,6 @@ import {
   type ExplorationResult,
   type FollowUp,
   isNamedBySymptom,
-  type OtherRun,
   type RunCounts,
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
@@ -118,17 +117,11 @@ export function companionsText({ companions, cameWith }: ShownFinding): string |
   return sentences.join(' ') || undefined
 }
 
-/** If the example had the same workload, the name alone would not say how the other run differs. */
-export function otherWorkloadText({ workload }: OtherRun, { example: { test } }: ExplorationFinding): string {
-  return workload === test.workload ? `${workload} without ${listed(test.workloadSettings ?? [])}` : workload
-}
-
-export function otherWorkloadsText(finding: ExplorationFinding): string | undefined {
-  if (finding.otherWorkloads === undefined) return undefined
-  const runs = finding.otherWorkloads.map((other) => {
-    const excuse = other.unspecified ? ', which broke no promise' : ''
-    return `${otherWorkloadText(other, finding)} (seed ${other.seed}${excuse})`
-  })
+export function otherWorkloadsText({ otherWorkloads }: ExplorationFinding): string | undefined {
+  if (otherWorkloads === undefined) return undefined
+  const runs = otherWorkloads.map(
+    ({ workload, seed, unspecified }) => `${workload} (seed ${seed}${unspecified ? ', which broke no promise' : ''})`,
+  )
   return `It also came under the ${runs.length === 1 ? 'workload' : 'workloads'} ${listed(runs)}, where it may have a different cause.`
 }
 

@@ -108,6 +108,20 @@ describe('the analysis of an exploration', () => {
     ])
   })
 
+  it('tells runs of the same workload apart only by the settings that they really lacked', () => {
+    const declared = ['client=java', 'idempotent=on']
+    const entries = [
+      drawEntry(1, [LOSS], { test: { ...TEST, workloadSettings: declared, settings: declared } }),
+      ...[declared, ['idempotent=on'], []].map((settings, i) =>
+        drawEntry(2 + i, [LOSS], { test: { ...TEST, settings } }),
+      ),
+    ]
+    expect(analysisOf(resultOf(entries)).findings[0].otherWorkloads).toMatchObject([
+      { seed: 3, workload: 'register without client=java' },
+      { seed: 4, workload: 'register without client=java or idempotent=on' },
+    ])
+  })
+
   it('counts a finding as soon as one run shows it under promised conditions', () => {
     const { unspecified: _, ...promised } = OPEN
     const [shown] = analysisOf(resultOf([drawEntry(1, [OPEN]), drawEntry(2, [promised])])).findings
