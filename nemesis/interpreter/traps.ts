@@ -106,16 +106,12 @@ export function triggerOf(step: PlanStep, when: Trigger, familyOf: FamilyOf): Tr
   return { ...when, isExact: true }
 }
 
+type DelayedAction = { readonly action: PlanStep['action']; readonly delayNs: number }
+
 /** Throws Mistake if the step's first fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
-function refuseFreezing({ action, afterNs = 0 }: PlanStep, when: Trapped, familyOf: FamilyOf, heldNs = 0): void {
-  const delayNs = heldNs + afterNs
-  if (delayNs >= CALL_HELD_NS) return
-  // Among parallel steps, another fault may come first and release the call.
-  const [body] = action.do === 'steps' && action.bodies.length === 1 ? action.bodies : []
-  const first = typeof body === 'function' ? undefined : body?.[0]
-  if (first !== undefined && first.when === undefined && first.atNs === undefined)
-    refuseFreezing(first, when, familyOf, delayNs)
-  if (action.do !== 'fault') return
+function refuseFreezing(step: PlanStep, when: Trapped, familyOf: FamilyOf): void {
+  const { action, delayNs = Infinity } = firstAction(step) ?? {}
+  if (action?.do !== 'fault' || delayNs >= CALL_HELD_NS) return
   const family = familyOf(action.family)
   const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
   const hitsCaught = isNamed(IT, action.nodes) || when.nodes?.every((node) => isNamed(node, action.nodes)) === true
@@ -124,6 +120,18 @@ function refuseFreezing({ action, afterNs = 0 }: PlanStep, when: Trapped, family
       `'${action.family}' cannot freeze a server while its call on a file is held`,
       'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
     )
+}
+
+/** Returns what the step does first, and how long after its trigger. Returns undefined if only the run can tell. */
+function firstAction({ action, afterNs = 0 }: PlanStep): DelayedAction | undefined {
+  if (action.do !== 'steps') return { action, delayNs: afterNs }
+  const firsts = action.bodies.map((body) => {
+    const step = typeof body === 'function' ? undefined : body[0]
+    return step === undefined || step.when !== undefined || step.atNs !== undefined ? undefined : firstAction(step)
+  })
+  if (!firsts.every((each) => each !== undefined)) return undefined
+  const [first] = firsts.toSorted((a, b) => a.delayNs - b.delayNs)
+  return first && { ...first, delayNs: afterNs + first.delayNs }
 }
 
 /** Returns true if the fault names exactly the node that the trap will catch. */

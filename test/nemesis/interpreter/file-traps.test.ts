@@ -55,6 +55,7 @@ describe('a step that waits for a call on a file', () => {
     { pause: ['n1', 'n2'] },
     { pause: ['it', 'n2'] },
     { steps: [{ pause: 'it' }] },
+    { parallel: [{ after: '5s', kill: 'n2' }, { pause: 'it' }] },
   ])('is refused before it runs if it has %j at a held call of n1', async (action) => {
     await expect(staged([{ when: { ...when, node: 'n1' }, ...action }])).rejects.toMatchObject({
       code: 'PLAN_MISTAKE',
@@ -64,6 +65,7 @@ describe('a step that waits for a call on a file', () => {
 
   it.each([
     { parallel: [{ kill: 'n2' }, { after: '1s', pause: 'it' }] },
+    { parallel: [{ steps: [{ after: '3s', pause: 'it' }] }, { after: '1s', kill: 'n2' }] },
     { after: '6s', steps: [{ after: '6s', pause: 'it' }] },
   ])('may pause the server once its call is released, as with %j', async (action) => {
     const run = await staged([{ when: { ...when, node: 'n1' }, ...action }], { events: { 100: call('n1', 0) } })
