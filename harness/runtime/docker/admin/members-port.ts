@@ -45,15 +45,20 @@ export class MembersPort {
     this.#timing = timing
   }
 
-  /** The nodes that should be voters but are not yet. */
+  /** The nodes that should be voters but are not yet, or whose removal may still take effect. */
   get joining(): readonly string[] {
-    return this.#wanted.filter((name) => this.#members?.every(({ node, isLearner }) => node !== name || isLearner))
+    const hasNoVote = (name: string) => this.#members?.every(({ node, isLearner }) => node !== name || isLearner)
+    return this.#wanted.filter((name) => hasNoVote(name) || this.#removals.isUnanswered(name))
   }
 
   /** The nodes that are still joining, each with the last error of a membership change. */
   get stuck(): readonly StuckNode[] {
-    const reason = `it has not joined the cluster again (last error: ${this.#lastError})`
-    return this.joining.map((node) => ({ node, reason }))
+    return this.joining.map((node) => ({
+      node,
+      reason: this.#removals.isUnanswered(node)
+        ? 'the request to remove it has not been answered'
+        : `it has not joined the cluster again (last error: ${this.#lastError})`,
+    }))
   }
 
   /** Returns true if the node's server is no longer part of the cluster. */
@@ -87,9 +92,9 @@ export class MembersPort {
     return `the members are not yet ${this.#wanted.join(', ')} (last error: ${this.#lastError})`
   }
 
-  /** Resolves when no membership change is in progress. Call it after aborting the signal. */
+  /** Resolves when no membership change can kill or replace a server any more. Call it after aborting the signal. */
   async stopped(): Promise<void> {
-    await this.#working
+    if (this.#cluster.keepsServers !== true) await this.#working
   }
 
   async #transfer(to: string): Promise<Measurement> {

@@ -36,6 +36,11 @@ export class Removals {
     }
   }
 
+  /** Returns true if no member list has come since the last request to remove the node. */
+  isUnanswered(node: string): boolean {
+    return this.#byNode.get(node)?.at(-1)?.state === 'unanswered'
+  }
+
   /** Returns true if the node was, or may have been, out of the cluster or a learner at this time of `performance.now()`. */
   cover(node: string, atMs: number): boolean {
     const removals = this.#byNode.get(node) ?? []

@@ -187,3 +187,15 @@ it('a membership fault changes nothing if its nodes are already out', async () =
   expect(await without('n1', 'n2')).not.toHaveProperty('changedNothing')
   expect(await without('n1', 'n2')).toMatchObject({ holds: true, changedNothing: true })
 })
+
+it('a node whose removal is still unanswered is stuck after the heal, since the removal may yet take effect', async () => {
+  const answer = Promise.withResolvers<readonly Member[]>()
+  const { port, state, without } = rig({ remove: () => answer.promise, keepsServers: true })
+  state.timeoutMs = 1
+  await without('n2')
+  await without()
+  expect(port.stuck).toEqual([{ node: 'n2', reason: 'the request to remove it has not been answered' }])
+  await port.stopped()
+  answer.reject(new Error('no quorum'))
+  await expect.poll(() => port.stuck).toEqual([])
+})
