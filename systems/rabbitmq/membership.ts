@@ -1,6 +1,6 @@
 /**
  * Changes the members and the leader of one quorum queue (rabbitmq.com/docs/4.0/quorum-queues, "Managing Replicas"). It is
- * the first queue by name when the first such fault begins. The nodes themselves stay in the cluster and keep running.
+ * the first by name, and the members stay with it until it is deleted. The nodes themselves stay in the cluster and keep running.
  */
 import type { Exec, Member, Membership } from '../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -10,10 +10,10 @@ import { firstQueue } from './status.ts'
 
 const CALL_MS = 3_000
 /**
- * A change waits 30 s or more for a quorum. If its connection closes meanwhile, it stops halfway, and a replica may stay behind that
- * blocks every later try. So ordeal waits long, or it would cause that bug itself.
+ * Without a quorum, a change waits up to 30 s for each member in turn. If its connection closes meanwhile, it stops halfway, and a replica
+ * may stay behind that blocks every later try. So ordeal waits longer, or it would cause that bug itself.
  */
-const CHANGE_MS = 60_000
+const CHANGE_MS_PER_NODE = 35_000
 const NOT_FOUND = 404
 /** A new member gets entries but has no vote. The leader promotes it by itself once it has caught up. */
 const LEARNERS: readonly unknown[] = ['promotable', 'non_voter']
@@ -23,6 +23,7 @@ export function membership(
   exec: Exec,
   api = { changeMember, members, queues },
 ): Membership {
+  const changeMs = nodes.length * CHANGE_MS_PER_NODE
   let queue: string | undefined
   let turn = 0
   /** The nodes with a newly added replica that is not yet known to be a voter. RabbitMQ reports nothing about a replica that is down. */
@@ -54,7 +55,7 @@ export function membership(
   }
 
   const change = (how: 'add' | 'delete', node: string) =>
-    ask((address, name) => api.changeMember(address, name, how, erlangName(node), CHANGE_MS)).then(current)
+    ask((address, name) => api.changeMember(address, name, how, erlangName(node), changeMs)).then(current)
 
   return {
     keepsServers: true,
@@ -87,7 +88,7 @@ export function membership(
  */
 function takeOver(node: string): readonly string[] {
   const expression = `
-    Names = [Name || {resource, _, queue, Name} <- rabbit_amqqueue:list_names(), string:prefix(Name, "amq.") =:= nomatch],
+    Names = [element(4, amqqueue:get_name(Q)) || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_quorum_queue],
     Queue = list_to_atom("%2F_" ++ binary_to_list(lists:min(Names))),
     Own = {Queue, node()},
     Leads = fun(_) -> timer:sleep(50), ra_leaderboard:lookup_leader(Queue) =:= Own end,

@@ -142,8 +142,9 @@ function durable(report: readonly QueueReport[]): readonly QueueReport[] {
   return report.filter(({ name }) => !name.startsWith('amq.'))
 }
 
+/** Returns the first queue by name that has replicas. */
 export function firstQueue(report: readonly QueueReport[]): string | undefined {
-  return firstOf(durable(report))
+  return firstOf(durable(report).filter(({ type }) => type !== 'classic'))
 }
 
 function firstOf(report: readonly QueueReport[]): string | undefined {

@@ -49,18 +49,18 @@ describe('the members of a quorum queue', () => {
     expect(state.calls).toEqual(['delete rabbit@n2 of k0 at n1', 'add rabbit@n2 of k0 at n1'])
   })
 
-  it("are changed with a deadline beyond the server's own 30 s, because a closed connection would interrupt the change", async () => {
+  it("are changed with a deadline beyond the server's own 30 s for each member, because a closed connection would interrupt the change", async () => {
     const { state, cluster } = rig()
     await cluster.remove({ node: 'n2' })
-    expect(state.deadlineMs).toBeGreaterThan(30_000)
+    expect(state.deadlineMs).toBeGreaterThan(90_000)
     await cluster.addLearner('n2')
-    expect(state.deadlineMs).toBeGreaterThan(30_000)
+    expect(state.deadlineMs).toBeGreaterThan(90_000)
   })
 
-  it('are those of the next queue once the workload has deleted the first', async () => {
+  it('are those of the next replicated queue once the workload has deleted the first', async () => {
     let names = ['k1', 'k2']
     const api = {
-      queues: async () => names.map((name) => ({ name })),
+      queues: async () => [...names.map((name) => ({ name })), { name: 'k10', type: 'classic' }],
       members: async (_, name) => {
         if (!names.includes(name)) throw new Error('HTTP 404', { cause: 404 })
         return [{ 'Node Name': name === 'k1' ? 'rabbit@n1' : 'rabbit@n2', Membership: 'voter' }]
