@@ -38,6 +38,11 @@ export const knownBugs: readonly KnownBug[] = [
     crashes: ['crash-case-clause-in-rabbit-khepri-check-cluster-689203'],
   },
   {
+    what: 'a follower crashes if its queue is deleted long before it has stored its log',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-case-clause-in-ra-server-proc-terminating-7b43e0'],
+  },
+  {
     what: 'the write-ahead log can crash when a former leader returns',
     isIn: (version) => version === '4.2.5',
     newer: '4.3.6',
