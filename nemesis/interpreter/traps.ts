@@ -130,8 +130,9 @@ function firstAction({ action, afterNs = 0 }: PlanStep): DelayedAction | undefin
     return step === undefined || step.when !== undefined || step.atNs !== undefined ? undefined : firstAction(step)
   })
   if (!firsts.every((each) => each !== undefined)) return undefined
-  const [first] = firsts.toSorted((a, b) => a.delayNs - b.delayNs)
-  return first && { ...first, delayNs: afterNs + first.delayNs }
+  const [first, second] = firsts.toSorted((a, b) => a.delayNs - b.delayNs)
+  if (first === undefined || first.delayNs === second?.delayNs) return undefined
+  return { ...first, delayNs: afterNs + first.delayNs }
 }
 
 /** Returns true if the fault names exactly the node that the trap will catch. */

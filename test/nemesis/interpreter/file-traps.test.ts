@@ -66,6 +66,7 @@ describe('a step that waits for a call on a file', () => {
   it.each([
     { parallel: [{ kill: 'n2' }, { after: '1s', pause: 'it' }] },
     { parallel: [{ steps: [{ after: '3s', pause: 'it' }] }, { after: '1s', kill: 'n2' }] },
+    { parallel: [{ pause: 'it' }, { kill: 'n2' }] },
     { after: '6s', steps: [{ after: '6s', pause: 'it' }] },
   ])('may pause the server once its call is released, as with %j', async (action) => {
     const run = await staged([{ when: { ...when, node: 'n1' }, ...action }], { events: { 100: call('n1', 0) } })
