@@ -53,12 +53,12 @@ export class MembersPort {
 
   /** The nodes that are still joining, each with the last error of a membership change. */
   get stuck(): readonly StuckNode[] {
-    return this.joining.map((node) => ({
-      node,
-      reason: this.#removals.isUnanswered(node)
-        ? 'the request to remove it has not been answered'
-        : `it has not joined the cluster again (last error: ${this.#lastError})`,
-    }))
+    return this.joining.map((node) => {
+      const what = this.#removals.isUnanswered(node)
+        ? 'the outcome of its removal is unknown'
+        : 'it has not joined the cluster again'
+      return { node, reason: `${what} (last error: ${this.#lastError})` }
+    })
   }
 
   /** Returns true if the node's server is no longer part of the cluster. */

@@ -194,7 +194,7 @@ it('a node whose removal is still unanswered is stuck after the heal, since the 
   state.timeoutMs = 1
   await without('n2')
   await without()
-  expect(port.stuck).toEqual([{ node: 'n2', reason: 'the request to remove it has not been answered' }])
+  expect(port.stuck).toEqual([{ node: 'n2', reason: 'the outcome of its removal is unknown (last error: none)' }])
   await port.stopped()
   answer.reject(new Error('no quorum'))
   await expect.poll(() => port.stuck).toEqual([])
