@@ -43,6 +43,7 @@ describe('the warning of known bugs', () => {
       /consistent read.* No version is known to fix it\.$/,
     ],
     [{ system: 'kafka', workload: 'log-transactions', nemesis: 'kill' }, /no marker there \(KAFKA-20734\)/],
+    [{ system: 'kafka', workload: 'compacted-log', nemesis: 'kill' }, /no marker there \(KAFKA-20734\)/],
     [{ system: 'postgres', version: '18.6', set: ['access=upsert'] }, /changes nothing\. Version 18\.7 /],
   ])('is one line for %j', (options, line) => {
     expect(warningsOf(options)).toEqual([expect.stringMatching(line)])
