@@ -48,6 +48,13 @@ describe('the analysis of an exploration', () => {
     expect(analysisPage(result, result.cells[0])).toContain(`Seed 2</a>, with ${TEST.workload} without client=java:`)
   })
 
+  it('names in the terminal all the unspecified damage that came in the same runs', () => {
+    const both = [OPEN, { ...OPEN, name: 'aborted-read' }]
+    expect(suiteText(resultOf([drawEntry(1, both), drawEntry(2, both)]), 'out/index.html')).toMatch(
+      /\(stale-read\).*\(aborted-read\)/s,
+    )
+  })
+
   it('says so if the run of another workload broke no promise', () => {
     const open = finding('lost-write', { unspecified: 'The power failed.' })
     const result = resultOf([drawEntry(1, [LOSS]), drawEntry(2, [open], { test: { ...TEST, workload: 'watch' } })])

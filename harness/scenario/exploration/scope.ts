@@ -51,9 +51,13 @@ function unusableSettings({
   fixed,
 }: SearchSpace): ExplorationScope['untested'] {
   const given = new Set((fixed.options.set ?? []).map((assignment) => assignment.replace(/=.*/s, '')))
+  const inForce = new Set(
+    starts.flatMap(({ run }) => Object.entries(run.scenario.settings).map((each) => each.join('='))),
+  )
   const unusable = Object.entries({ ...thresholds, ...settings })
     .filter(([name]) => !given.has(name))
     .flatMap(([name, values]) => [...new Set(values)].map((value) => ({ name, assignment: `${name}=${value}` })))
+    .filter(({ assignment }) => !inForce.has(assignment))
     .filter(({ assignment }) => !starts.some((start) => start.withSetting(assignment)))
     .map(({ name, assignment }) => {
       const refusal = starts[0].orError({ set: [...(starts[0].drawn.set ?? []), assignment] })

@@ -1,6 +1,6 @@
 /** Renders the analysis of an exploration for a terminal. */
 import { quoted } from '../../../harness/core/replay-command.ts'
-import { type ExplorationFinding, type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
+import { type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
 import type { Status } from '../../../harness/core/results/suite-result.ts'
 import { wrapped } from '../../format.ts'
 import { visibleLine } from '../../visible.ts'
@@ -32,8 +32,10 @@ const HOW_TO_SHRINK = [
 /** `out` is the path of the result's folder with a closing slash, and `page` is the name of the analysis in it. */
 export function analysisText(exploration: ExplorationResult, status: Status, out: string, page: string): string {
   const { counting, unspecified, ofObservation } = groupsOf(exploration)
-  const inShort = (finding: ExplorationFinding): string =>
-    `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}. ${finding.unspecified ?? ''}`
+  const inShort = (finding: ShownFinding): string => {
+    const often = `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}.`
+    return [often, companionsText(finding), finding.unspecified].filter(Boolean).join(' ')
+  }
   const commonest = exploration.inconclusive[0]?.sentence.split('\n')[0]
   const isUnshrunk = counting.some(({ followUp, known }) => followUp === undefined && known === undefined)
   const lines = [

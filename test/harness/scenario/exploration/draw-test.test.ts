@@ -156,6 +156,11 @@ describe('what the user gives to an exploration', () => {
     expect(whyUntested(space, 'server.log.roll.ms=1000')).toContain('Your own configuration')
   })
 
+  it('is not blamed for a threshold that the workload has already set', async () => {
+    const space = await loadSearchSpace({ system: 'kafka', set: ['topic.cleanup.policy=compact'] })
+    expect(whyUntested(space, 'server.log.cleaner.backoff.ms=500')).toBeUndefined()
+  })
+
   it('may be a file that states the version', async () => {
     const queueConfig = fileWith(
       'definitions.json',
