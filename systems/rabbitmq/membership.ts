@@ -1,6 +1,6 @@
 /**
- * Changes the members and the leader of one quorum queue (rabbitmq.com/docs/4.0/quorum-queues, "Managing Replicas"). It is
- * the first by name, and the members stay with it until it is deleted. The nodes themselves stay in the cluster and keep running.
+ * Changes the members and the leader of one quorum queue (rabbitmq.com/docs/4.0/quorum-queues, "Managing Replicas"). Ordeal takes
+ * the first by name, and changes that queue's members until it is deleted. The nodes themselves stay in the cluster and keep running.
  */
 import type { Exec, Member, Membership } from '../../harness/contracts/administration.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'

@@ -81,7 +81,7 @@ export function whyNotDrawn(family: BuiltInFamily, draft: Draft, space: SearchSp
   return why === undefined ? undefined : { why }
 }
 
-/** Returns a sentence if a family that could be injected does not fit this draft. */
+/** Returns the reason if the runtime could inject the family, but the test's size, settings or promises, or the user's options, rule it out. */
 function whyUnfit(family: BuiltInFamily, draft: Draft, space: SearchSpace): string | undefined {
   const { system, scenario } = draft.run
   const { needs, targets, minNodes = 1 } = family

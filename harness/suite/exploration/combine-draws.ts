@@ -136,7 +136,10 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   }
 }
 
-/** Names the workload of a test so that it differs from the example's. A seed may also draw a workload's setting by itself. */
+/**
+ * Returns the name under which a test is grouped beside the example, such as 'topology without net-ticktime=5'. A test that drew
+ * all the settings of the example's workload by chance gets the example's name.
+ */
 function workloadBeside(example: DrawnTest, test: DrawnTest): string {
   if (test.workload !== example.workload || test.workloadSettings !== undefined) return declaredWorkload(test)
   const lacked = example.workloadSettings?.filter((setting) => !test.settings.includes(setting)) ?? []

@@ -45,7 +45,7 @@ export class MembersPort {
     this.#timing = timing
   }
 
-  /** The nodes that should be voters but are not yet, or whose removal may still take effect. */
+  /** These nodes should be voters, but they have no vote yet, or an earlier request may still remove them. */
   get joining(): readonly string[] {
     const hasNoVote = (name: string) => this.#members?.every(({ node, isLearner }) => node !== name || isLearner)
     return this.#wanted.filter((name) => hasNoVote(name) || this.#removals.isUnanswered(name))
