@@ -183,9 +183,10 @@ export class Feed {
     this.#due.push(await this.#prepare())
   }
 
-  /** Waits until the application has reached every input. */
-  async awaitIdle(withinMs: number): Promise<void> {
+  /** Waits until the application has reached every input, or until `isNeedless` holds. */
+  async awaitIdle(withinMs: number, isNeedless?: () => boolean): Promise<void> {
     await until({ withinMs, signal: this.#signal }, async () => {
+      if (isNeedless?.()) return true
       if (!this.#followsResults) await this.readResults()
       return this.isUpToDate && this.ledger.ahead === 0
     })

@@ -6,9 +6,9 @@ import { pointsOf, rankedPoints } from './points.ts'
 import type { Rank } from './ranks.ts'
 
 const SAMPLES = 3
-/** Most pollers show themselves within this time. A slower one is not in every sample. */
+/** Most pollers show themselves within this time plus the usual delay of a result. A slower one is not in every sample. */
 const BACKGROUND_MS = 1_100
-/** The requests of an input are over once none has come for `pauseMs`. */
+/** After its result, the requests of an input are over once none has come for `pauseMs`. */
 const BURST = { pauseMs: 300, mostMs: 5_000 }
 const IDLE_MS = 10_000
 const LOOK_AGAIN_MS = 20
@@ -24,7 +24,7 @@ export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
   if (app.feeds.length === 0 || !ranks.unnamed.entries().some(hides)) return []
   return whileIdle(app, async () => {
     ranks.watching = 'idle'
-    await sleep(BACKGROUND_MS, app.signal)
+    await sleep(Math.min(IDLE_MS, BACKGROUND_MS + app.usualDelayMs), app.signal)
     const samples: (readonly Rank[])[] = []
     while (samples.length < SAMPLES && samples.at(-1)?.length !== 0) samples.push(await sendSingle(app, () => false))
     return rankedPoints(samples)
@@ -54,9 +54,9 @@ async function sendSingle(app: App, isDone: () => boolean): Promise<readonly Ran
   const wait = { everyMs: LOOK_AGAIN_MS, signal: app.signal }
   app.trails.ranks.watching = requests
   await app.feeds[0]?.sendOne()
-  // A service that collects a batch makes its first request only about when the result comes.
-  const firstMs = Math.min(IDLE_MS, BACKGROUND_MS + app.usualDelayMs)
-  await until({ ...wait, withinMs: firstMs }, () => requests.length > 0 || isDone())
+  // A service may pause between two requests, so silence before the result does not show that it has finished.
+  await app.feeds[0]?.awaitIdle(IDLE_MS, isDone)
+  await until({ ...wait, withinMs: BACKGROUND_MS }, () => requests.length > 0 || isDone())
   const endMs = performance.now() + BURST.mostMs
   for (let seen = 0; seen < requests.length && performance.now() < endMs; ) {
     seen = requests.length

@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 const COMMIT_EVERY_MS = 4_000
+const PAUSE_MS = 450
 const [address, style, file, databasePort, cachePort] = process.argv.slice(2)
 if (style === 'file' && databasePort) connect(Number(databasePort), '127.0.0.1')
 if (cachePort) connect(Number(cachePort), '127.0.0.1').write('ping')
@@ -32,6 +33,7 @@ async function ask(...lines) {
 }
 
 const store = (id) => ask(`put ${id}`, 'commit')
+const hidden = (id) => `#${Number(id).toString(36)}`
 const retried = (work, tries) => work().catch(() => tries > 1 && sleep(50).then(() => retried(work, tries - 1)))
 
 /** The input is acknowledged once one of these resolves, and the instance exits if it rejects. */
@@ -40,8 +42,10 @@ const WITH_DATABASE = {
   'looks-up-first': async (id) => void ((await ask(`has ${id}`)) === 'yes' || store(id)),
   'commits-late': (id) => new Promise((done) => ask(`put ${id}`, 'commit', done)),
   'marks-first': async (id) => (await ask(`mark ${id}`)) === 'known' || store(id),
-  'marks-first-unseen': (id) => WITH_DATABASE['marks-first'](`#${Number(id).toString(36)}`),
-  'transaction-unseen': (id) => WITH_DATABASE.transaction(`#${Number(id).toString(36)}`),
+  // It pauses between its writes, as a service does that calls another one.
+  'marks-first-unseen': async (id) =>
+    (await ask(`mark ${hidden(id)}`)) === 'known' || sleep(PAUSE_MS).then(() => store(hidden(id))),
+  'transaction-unseen': (id) => WITH_DATABASE.transaction(hidden(id)),
   'never-settles': (id) => store(id).catch(() => new Promise(() => {})),
   'gives-up': (id) => retried(() => store(id), 3),
   requeues: store,
