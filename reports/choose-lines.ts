@@ -79,6 +79,11 @@ export function rareLines(kinds: Kinds, focus: Focus): readonly RankedLine[] {
   return choices.sort(byRank)
 }
 
+/** Ranks the lines that name the key, also those before the period, since one queue among many may have been damaged by any fault. */
+export function linesOfKey(kinds: Kinds, focus: Focus): readonly RankedLine[] {
+  return rareLines(kinds, { ...focus, fromNs: focus.faultFreeEndNs }).filter(({ line }) => namesKey(line, focus))
+}
+
 /** Ranks what the nodes keep repeating by how much more often they log it than the other nodes do, and than the fault-free start has it. */
 export function repeatedLines(kinds: Kinds, focus: Focus): readonly RankedLine[] {
   const lastThird = lastThirdOf(focus)
@@ -174,7 +179,7 @@ function namesKey({ text }: LogLine, { key }: Focus): boolean {
 }
 
 function wordsOf(text: string): string {
-  return ` ${text.replaceAll(/\W+/g, ' ')} `
+  return ` ${text.replaceAll(/[\W_]+/g, ' ')} `
 }
 
 function shapeOf({ text }: LogLine): string {

@@ -17,6 +17,7 @@ import {
   type Kinds,
   kindsIn,
   lastLines,
+  linesOfKey,
   quoted,
   type RankedLine,
   rareLines,
@@ -93,7 +94,8 @@ export function choose(
   const mayHang = last.filter(
     ({ node }) => search.sign !== 'lagging' && (!search.suspects?.length || search.suspects.includes(node)),
   )
-  return { focus, choices: [...first, ...inTurn(repeated, mayHang, rare)] }
+  const choices = [...first, ...inTurn(repeated, mayHang, rare)]
+  return { focus, choices: search.sign === 'lagging' ? inTurn(linesOfKey(kinds, focus), choices) : choices }
 }
 
 /** The period lasts from the first operation of the witness until the one that contradicts it. Without operations, it is all but the fault-free start. */
@@ -141,7 +143,8 @@ function searchOfFinding(record: Judged, history: History): LineSearch | undefin
   const fromNs = faultTimes(history).at(-1) ?? unended?.fromNs ?? 0
   const restart = about === 'needed-restart' ? liveness?.steps[0] : undefined
   if (restart !== undefined) return { about, sign: 'outage', suspects: [restart.node], fromNs, toNs: restart.timeNs }
-  return { about, sign: about === 'replica-behind' ? 'lagging' : 'outage', suspects, fromNs, toNs: Infinity }
+  const sign = about === 'replica-behind' ? 'lagging' : 'outage'
+  return { about, sign, suspects, key: finding.key, fromNs, toNs: Infinity }
 }
 
 /** A finding names its own nodes first, as in 'n1 and n2 still differed from n3'. A wrong guess only changes the order of the lines. */

@@ -61,7 +61,8 @@ export async function replicas(
       partitions.flatMap(({ partitionIndex, replicaNodes, isrNodes }) => {
         const log = `${name}-${partitionIndex}`
         const problem = `it is not in the ISR of ${log}, which is [${isrNodes.map(nodeOf).join(', ')}]`
-        return replicaNodes.filter((id) => !isrNodes.includes(id)).map((id) => ({ node: nodeOf(id), log, problem }))
+        const behind = replicaNodes.filter((id) => !isrNodes.includes(id))
+        return behind.map((id) => ({ node: nodeOf(id), log, key: log, problem }))
       }),
     )
   }

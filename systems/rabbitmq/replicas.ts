@@ -24,11 +24,11 @@ export async function replicas(
       if (!names.includes(member)) return []
       const report = reports.find((each) => each['Node Name'] === member)
       const index = report?.['Last Applied']
-      const log = `queue ${queue}`
+      const replica = { node, log: `queue ${queue}`, key: queue }
       // `online` only says that the member's node runs. A member that never started there has an empty index, and a dead one keeps its last.
       if (!online.includes(member) || typeof index === 'string' || report?.['Raft State'] === 'noproc')
-        return { node, log, problem: `its member of ${queue} is offline` }
-      return { node, log, ...(index !== undefined && { appliedIndex: index }) }
+        return { ...replica, problem: `its member of ${queue} is offline` }
+      return { ...replica, ...(index !== undefined && { appliedIndex: index }) }
     })
   }
   const replicated = all.filter((queue) => queue.members !== undefined && !queue.name.startsWith(PROBE))

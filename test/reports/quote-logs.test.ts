@@ -225,6 +225,18 @@ describe('the lines for a system that stopped working', () => {
       })
   })
 
+  it('begin with the lines about the queue that stays behind, although they came before the last fault', () => {
+    const n1 = [
+      [20, "failed to start '%2F_k49'"],
+      [21, "failed to start '%2F_k4'"],
+    ]
+    const behind = runWith({ ...because('replica-behind', 'n3 lags'), key: 'k4' })
+    expect(textsOf(behind, { n1, n3: steadily(36, 60, () => 'a user logged in') })).toEqual([
+      "failed to start '%2F_k4'",
+      'a user logged in',
+    ])
+  })
+
   it('call no burst a repetition', () => {
     const n1 = [60, 60.01, 60.02].map((seconds) => [seconds, 'lost a peer'])
     expect(linesOf(runWith(because('replica-behind', 'n1 lags')), { n1 })).toMatchObject([{ reason: 'new', count: 3 }])

@@ -25,6 +25,8 @@ export type Doubt = {
   readonly advice?: string
   /** If set, the only open question is whether the run has this anomaly. A suite that excuses it needs no answer. */
   readonly mayBe?: string
+  /** The queue or the partition that the doubt is about, as the servers' logs name it. */
+  readonly key?: string
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
   /** The last lines that a server logged, if they explain the doubt. */

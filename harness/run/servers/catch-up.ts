@@ -29,7 +29,8 @@ export function* catchUp(members: readonly string[], withinMs: number): Task<Cau
   }
   const doubts = [...Map.groupBy(behind, ({ node }) => node)].map(([node, [first, ...others]]) => {
     const more = others.length === 0 ? '' : ` (${others.length + 1} of its replicas are behind)`
-    return because('replica-behind', `${node} did not catch up within ${withinMs / 1000} s: ${first?.problem}${more}`)
+    const sentence = `${node} did not catch up within ${withinMs / 1000} s: ${first?.problem}${more}`
+    return { ...because('replica-behind', sentence), ...(first?.key !== undefined && { key: first.key }) }
   })
   return { doubts }
 }
@@ -65,11 +66,11 @@ class Race {
       this.#counted.add(`${node} ${log}`)
       this.#goals.set(log, Math.max(appliedIndex, this.#goals.get(log) ?? 0))
     }
-    return replicas.flatMap(({ node, log, appliedIndex = Infinity, problem }) => {
+    return replicas.flatMap(({ node, log, key, appliedIndex = Infinity, problem }) => {
       const goal = this.#goals.get(log) ?? 0
       const position = `it has applied ${appliedIndex} of ${goal} entries${log === undefined ? '' : ` of ${log}`}`
       const problems = [appliedIndex < goal ? position : [], problem ?? []].flat()
-      return problems.length === 0 ? [] : { node, problem: problems.join(', and ') }
+      return problems.length === 0 ? [] : { node, key, problem: problems.join(', and ') }
     })
   }
 }

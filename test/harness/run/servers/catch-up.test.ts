@@ -80,8 +80,8 @@ describe('waiting for replicas', () => {
           : { 'Node Name': members[1], 'Raft State': 'follower', 'Last Applied': 16 },
       ],
     })
-    expect(waited({ replicas: () => ({ replicas }) }).said).toEqual([
-      'n2 did not catch up within 10 s: its member of k99 is offline',
+    expect(waited({ replicas: () => ({ replicas }) }).doubts).toMatchObject([
+      { sentence: 'n2 did not catch up within 10 s: its member of k99 is offline', key: 'k99' },
     ])
   })
 
