@@ -106,6 +106,15 @@ export class Feed {
     return this.#due.length + this.#sending === 0 && this.readMs > this.#answeredMs
   }
 
+  /** True if the last read has shown that the application has reached every input. */
+  get isIdle(): boolean {
+    return this.isUpToDate && this.ledger.ahead === 0
+  }
+
+  get followsResults(): boolean {
+    return this.#followsResults
+  }
+
   /** Feeds the application until the signal aborts, or until an input cannot be made. */
   async run(): Promise<never> {
     const wait = { withinMs: Infinity, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
@@ -183,12 +192,10 @@ export class Feed {
     this.#due.push(await this.#prepare())
   }
 
-  /** Waits until the application has reached every input, or until `isNeedless` holds. */
-  async awaitIdle(withinMs: number, isNeedless?: () => boolean): Promise<void> {
+  async awaitIdle(withinMs: number): Promise<void> {
     await until({ withinMs, signal: this.#signal }, async () => {
-      if (isNeedless?.()) return true
       if (!this.#followsResults) await this.readResults()
-      return this.isUpToDate && this.ledger.ahead === 0
+      return this.isIdle
     })
   }
 

@@ -6,6 +6,8 @@ import { pointsOf, rankedPoints } from './points.ts'
 import type { Rank } from './ranks.ts'
 
 const SAMPLES = 3
+/** An input that is still under way at the end of its sample does not count, since its last requests would be missing. */
+const TRIES = 2 * SAMPLES
 /** Most pollers show themselves within this time plus the usual delay of a result. A slower one is not in every sample. */
 const BACKGROUND_MS = 1_100
 /** After its result, the requests of an input are over once none has come for `pauseMs`. */
@@ -23,10 +25,14 @@ export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
   const { ranks } = app.trails
   if (app.feeds.length === 0 || !ranks.unnamed.entries().some(hides)) return []
   return whileIdle(app, async () => {
+    if (app.usualDelayMs === 0) await finishesDuring(app, async () => app.feeds[0]?.sendOne())
     ranks.watching = 'idle'
     await sleep(Math.min(IDLE_MS, BACKGROUND_MS + app.usualDelayMs), app.signal)
     const samples: (readonly Rank[])[] = []
-    while (samples.length < SAMPLES && samples.at(-1)?.length !== 0) samples.push(await sendSingle(app, () => false))
+    for (let tries = 0; tries < TRIES && samples.length < SAMPLES && samples.at(-1)?.length !== 0; tries++) {
+      const sample: Rank[] = []
+      if (await finishesDuring(app, () => sendSingle(app, () => false, sample))) samples.push(sample)
+    }
     return rankedPoints(samples)
   })
 }
@@ -49,18 +55,33 @@ async function whileIdle<Result>(app: App, work: () => Promise<Result>): Promise
   }
 }
 
-async function sendSingle(app: App, isDone: () => boolean): Promise<readonly Rank[]> {
-  const requests: Rank[] = []
+/** Returns true if the input has had its result by the end of `send`. Otherwise it waits for the result, and notes the delay. */
+async function finishesDuring(app: App, send: () => Promise<void>): Promise<boolean> {
+  const [feed] = app.feeds
+  const sentMs = performance.now()
+  await send()
+  app.trails.ranks.watching = undefined
+  await feed?.awaitIdle(0)
+  if (feed?.isIdle) return true
+  await feed?.awaitIdle(IDLE_MS)
+  app.usualDelayMs = Math.max(app.usualDelayMs, performance.now() - sentMs)
+  return false
+}
+
+/** The requests of the input are added to `requests`. */
+async function sendSingle(app: App, isDone: () => boolean, requests: Rank[] = []): Promise<void> {
+  const [feed] = app.feeds
   const wait = { everyMs: LOOK_AGAIN_MS, signal: app.signal }
   app.trails.ranks.watching = requests
-  await app.feeds[0]?.sendOne()
+  await feed?.sendOne()
   // A service may pause between two requests, so silence before the result does not show that it has finished.
-  await app.feeds[0]?.awaitIdle(IDLE_MS, isDone)
+  // A test's own read might cause requests too, so under `cluster()` the usual delay stands in for the result.
+  const resultMs = feed?.followsResults ? IDLE_MS : Math.min(IDLE_MS, app.usualDelayMs)
+  await until({ ...wait, withinMs: resultMs }, () => feed?.isIdle || isDone())
   await until({ ...wait, withinMs: BACKGROUND_MS }, () => requests.length > 0 || isDone())
   const endMs = performance.now() + BURST.mostMs
   for (let seen = 0; seen < requests.length && performance.now() < endMs; ) {
     seen = requests.length
     await until({ ...wait, withinMs: BURST.pauseMs }, () => requests.length > seen)
   }
-  return requests
 }

@@ -38,6 +38,12 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
     },
   )
 
+  it('that pauses between two requests without an id has all its points under cluster() too', async ({ expect }) => {
+    const { appLosses } = await tested(underCluster, 'marks-first-unseen', 'kill-before-output')
+    const { points } = appLosses.steps.find(({ name }) => name === 'kill-before-output')
+    expect(points.map(({ outcome }) => outcome)).toEqual(['reached', 'reached', 'reached'])
+  })
+
   it('gets a warning if it handles stranded inputs only after its connections were cut', async ({ expect }) => {
     const { verdict, warnings } = await tested(underApp, 'never-settles', 'refuse-outputs+kill-brokers')
     expect({ verdict, warnings }).toEqual({
