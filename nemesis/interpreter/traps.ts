@@ -106,33 +106,37 @@ export function triggerOf(step: PlanStep, when: Trigger, familyOf: FamilyOf): Tr
   return { ...when, isExact: true }
 }
 
-type DelayedAction = { readonly action: PlanStep['action']; readonly delayNs: number }
+type DelayedActions = { readonly actions: readonly PlanStep['action'][]; readonly delayNs: number }
 
 /** Throws Mistake if the step's first fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
 function refuseFreezing(step: PlanStep, when: Trapped, familyOf: FamilyOf): void {
-  const { action, delayNs = Infinity } = firstAction(step) ?? {}
-  if (action?.do !== 'fault' || delayNs >= CALL_HELD_NS) return
-  const family = familyOf(action.family)
-  const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
-  const hitsCaught = isNamed(IT, action.nodes) || when.nodes?.every((node) => isNamed(node, action.nodes)) === true
-  if (freezes && hitsCaught)
+  const { actions = [], delayNs = Infinity } = firstActions(step) ?? {}
+  const freezesCaught = ({ family: name, nodes }: FaultAction): boolean => {
+    const family = familyOf(name)
+    const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
+    return freezes && (isNamed(IT, nodes) || when.nodes?.every((node) => isNamed(node, nodes)) === true)
+  }
+  const freezing = actions.filter((action) => action.do === 'fault').find(freezesCaught)
+  // Any other fault that starts at the same time releases the call.
+  const isReleased = actions.some((action) => action.do === 'cut' || (action.do === 'fault' && !freezesCaught(action)))
+  if (freezing !== undefined && !isReleased && delayNs < CALL_HELD_NS)
     throw new Mistake(
-      `'${action.family}' cannot freeze a server while its call on a file is held`,
+      `'${freezing.family}' cannot freeze a server while its call on a file is held`,
       'Use `kill` or `power` here. To pause a server at an exact point, wait for a log line with `exact: true`.',
     )
 }
 
 /** Returns what the step does first, and how long after its trigger. Returns undefined if only the run can tell. */
-function firstAction({ action, afterNs = 0 }: PlanStep): DelayedAction | undefined {
-  if (action.do !== 'steps') return { action, delayNs: afterNs }
+function firstActions({ action, afterNs = 0 }: PlanStep): DelayedActions | undefined {
+  if (action.do !== 'steps') return { actions: [action], delayNs: afterNs }
   const firsts = action.bodies.map((body) => {
     const step = typeof body === 'function' ? undefined : body[0]
-    return step === undefined || step.when !== undefined || step.atNs !== undefined ? undefined : firstAction(step)
+    return step === undefined || step.when !== undefined || step.atNs !== undefined ? undefined : firstActions(step)
   })
   if (!firsts.every((each) => each !== undefined)) return undefined
-  const [first, second] = firsts.toSorted((a, b) => a.delayNs - b.delayNs)
-  if (first === undefined || first.delayNs === second?.delayNs) return undefined
-  return { ...first, delayNs: afterNs + first.delayNs }
+  const soonestNs = Math.min(...firsts.map(({ delayNs }) => delayNs))
+  const actions = firsts.flatMap((first) => (first.delayNs === soonestNs ? first.actions : []))
+  return { actions, delayNs: afterNs + soonestNs }
 }
 
 /** Returns true if the fault names exactly the node that the trap will catch. */

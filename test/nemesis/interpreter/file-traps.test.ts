@@ -56,6 +56,8 @@ describe('a step that waits for a call on a file', () => {
     { pause: ['it', 'n2'] },
     { steps: [{ pause: 'it' }] },
     { parallel: [{ after: '5s', kill: 'n2' }, { pause: 'it' }] },
+    { parallel: [{ wait: '5s' }, { pause: 'it' }] },
+    { parallel: [{ pause: 'it' }, { pause: 'n1' }] },
   ])('is refused before it runs if it has %j at a held call of n1', async (action) => {
     await expect(staged([{ when: { ...when, node: 'n1' }, ...action }])).rejects.toMatchObject({
       code: 'PLAN_MISTAKE',
