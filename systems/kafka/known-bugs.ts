@@ -20,7 +20,7 @@ export const knownBugs: readonly KnownBug[] = [
     needs: {
       functions: ['txn', PUT_ATOMICALLY],
       faults: [...faultsOf('crash', 'partition'), 'power', 'disk', 'full-disk', 'graceful-stop', 'upgrade'],
-      setup: ({ nodes }) => nodes > 1,
+      setup: ({ nodes, settings }) => nodes > 1 && settings['transactions'] !== 'off',
     },
   },
 ]

@@ -56,6 +56,7 @@ describe('the warning of known bugs', () => {
     { system: 'rabbitmq', version: '4.2.5', nemesis: 'power' },
     { system: 'kafka' },
     { system: 'kafka', workload: 'log-transactions', nemesis: 'lost-reply' },
+    { system: 'kafka', workload: 'compacted-log', nemesis: 'kill', set: ['transactions=off'] },
     { system: 'kafka', version: '3.9.1', workload: 'log-transactions', nemesis: 'kill' },
     { system: 'consul' },
     { system: 'consul', workload: 'register', nemesis: 'pause', set: ['reads=stale'] },
