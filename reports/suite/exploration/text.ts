@@ -34,7 +34,7 @@ export function analysisText(exploration: ExplorationResult, status: Status, out
   const { counting, unspecified, ofObservation } = groupsOf(exploration)
   const inShort = (finding: ShownFinding): string => {
     const often = `${finding.headline} (${finding.name}), in ${frequencyText(finding, exploration)}.`
-    return [often, companionsText(finding), finding.unspecified].filter(Boolean).join(' ')
+    return [often, finding.unspecified, companionsText(finding)].filter(Boolean).join(' ')
   }
   const commonest = exploration.inconclusive[0]?.sentence.split('\n')[0]
   const isUnshrunk = counting.some(({ followUp, known }) => followUp === undefined && known === undefined)
