@@ -4,6 +4,7 @@ import { until } from '../../harness/contracts/until.ts'
 import type { Table, TableRow } from '../../harness/core/tables.ts'
 import { idAt, nameOf } from './access.ts'
 import { electLeaderOf } from './admin/requests.ts'
+import { EARLIEST, offsetAt } from './offsets.ts'
 import { recordsFrom } from './records.ts'
 import { fetchFrom, PARTITION, type ProducerSession } from './session.ts'
 
@@ -13,10 +14,11 @@ const ELECTION = { tries: 10, everyMs: 100 }
 /** Reads all from one broker, which is the leader when the read begins. Its own last stable offset says when the table is complete. */
 export async function readTable(session: ProducerSession, target: string, log: string): Promise<Table> {
   const { leader } = await session.placement(log)
+  const partition = { topic: log, partitionIndex: PARTITION, leaderEpoch: -1 }
   const connection = await session.connection(await session.leader(log))
   const rows = new Map<number, TableRow>()
   let records = 0
-  for (let offset = 0; ; ) {
+  for (let offset = await offsetAt(connection, partition, EARLIEST); ; ) {
     const answer = await fetchFrom(connection, { log, partition: PARTITION, offset, readCommitted: true })
     const { next, records: found } = recordsFrom(offset, answer, (record) => record)
     for (const [at, { key, value }] of found)
@@ -40,7 +42,9 @@ function numberIn(bytes: KafkaRecord['key']): number {
 export async function takeLead(session: ProducerSession, target: string, log: string): Promise<boolean> {
   const id = idAt(target, await session.brokers())
   const { leader, replicas } = await session.placement(log)
-  if (id === undefined || !replicas.includes(id)) return false
+  // A broker that has missed its heartbeats is not listed, and may well have a replica.
+  if (id === undefined) throw new Error('the cluster does not list this broker as alive')
+  if (!replicas.includes(id)) return false
   if (leader === id) return true
   const connection = await session.connection(await session.leader(log))
   await electLeaderOf(connection, {

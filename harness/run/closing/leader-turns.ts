@@ -114,14 +114,14 @@ export class LeaderTurns {
     this.node = undefined
   }
 
-  /** Works like `run`, but elects each node with this request of the workload. */
+  /** Works like `run`, but elects each node with this request of the workload. Such a workload exists to compare the replicas, so it needs them all. */
   *runByRequest(elects: ClientRequest, nodes: readonly string[], finalReads: () => Generator): Stages {
     for (const node of nodes) {
       this.node = node
       const [worker] = this.#parts.workersAt(node)
       const answer = worker === undefined ? undefined : yield* this.#untilAnswered({ ...elects, worker })
       if (answer === undefined) this.#giveUp(node, '--concurrency leaves it without a client')
-      else if (answer.type !== 'ok') this.#giveUp(node, `it was not elected (${answer.error?.message})`)
+      else if (answer.type !== 'ok') this.doubt ??= notElected(node, answer)
       else if (answer.value !== false) yield* this.#readAsLeader(node, finalReads)
     }
     this.node = undefined
@@ -237,6 +237,12 @@ export class LeaderTurns {
     yield single({ worker: 'nemesis', f: 'turn', value: null })
     return result as Result
   }
+}
+
+function notElected(node: string, { error }: ClientOp): Doubt {
+  const sentence = `ordeal could not make ${node} the leader, so its replica was not read`
+  const advice = "Look for the cause in that server's log"
+  return { ...because('no-final-read', sentence, advice), ...(error && { lastError: error.message }) }
 }
 
 function mark(value: PhaseOp['value']): Generator {

@@ -1,15 +1,9 @@
 /** Sends ordeal's own requests to the right broker, and repeats none of them. */
-import {
-  type Broker,
-  type Connection,
-  findCoordinatorV4,
-  listOffsetsV7,
-  metadataV12,
-  ResponseError,
-} from '@platformatic/kafka'
+import { type Broker, type Connection, findCoordinatorV4, metadataV12, ResponseError } from '@platformatic/kafka'
 import type { Message } from '../../../harness/contracts/service-support.ts'
 import { idOf } from '../access.ts'
 import { CLIENT_PORT } from '../container.ts'
+import { EARLIEST, LATEST, offsetAt } from '../offsets.ts'
 import { recordsFrom } from '../records.ts'
 import { fetchFrom } from '../session.ts'
 import { newConnection } from '../status.ts'
@@ -29,9 +23,6 @@ type Ask<Answer> = (connection: Connection) => Promise<Answer>
 
 export const REQUEST_MS = 8_000
 const CONNECT_MS = 1_500
-const [LATEST, EARLIEST] = [-1n, -2n]
-/** With this replica id, ListOffsets returns the end of the log instead of the high watermark, which lags at a new leader. */
-const DEBUGGING_REPLICA = -2
 
 export class Cluster {
   readonly #first: string
@@ -150,10 +141,4 @@ export class Cluster {
     this.#isClosed = true
     for (const { idle } of this.#brokers.values()) for (const connection of idle.splice(0)) connection.socket.destroy()
   }
-}
-
-async function offsetAt(at: Connection, of: Partition, timestamp: bigint): Promise<number> {
-  const partitions = [{ partitionIndex: of.partitionIndex, currentLeaderEpoch: of.leaderEpoch, timestamp }]
-  const { topics } = await listOffsetsV7.api.async(at, DEBUGGING_REPLICA, 0, [{ name: of.topic, partitions }])
-  return Number(topics[0]?.partitions[0]?.offset)
 }

@@ -52,11 +52,14 @@ describe('the leader turns of a compacted log', () => {
     expect([verdict, record.notChecked.join()]).toEqual(['valid', expect.stringContaining('--skip-leader-turns')])
   })
 
-  it('name a node that cannot be elected, and pass over one without a replica', async () => {
-    const answer = ({ f, node }) => f === 'take-lead' && node === 'n2' && { value: false }
-    const { record } = await run({ answer, refuses: ({ f, node }) => f === 'take-lead' && node === 'n3' })
-    const remarks = record.notChecked.filter((text) => text.includes('own replica'))
-    expect(remarks).toEqual([expect.stringMatching(/n3's own replica, because it was not elected/)])
+  it('pass over a node without a replica', async () => {
+    const outcome = await run({ answer: ({ f, node }) => f === 'take-lead' && node === 'n2' && { value: false } })
+    expect([outcome.verdict, resultOf(outcome).stats.replicas]).toEqual(['valid', ['n1', 'n3']])
+  })
+
+  it('leave the verdict open if a node cannot be elected', async () => {
+    const { verdict, doubts } = await run({ refuses: ({ f, node }) => f === 'take-lead' && node === 'n3' })
+    expect([verdict, doubts[0].sentence]).toEqual(['unknown', expect.stringContaining('could not make n3 the leader')])
   })
 
   it('leave the verdict open if another replica answers in a turn', async () => {

@@ -6,6 +6,7 @@ import { riskSentence, risksIn } from '../../../harness/core/results/risks.ts'
 import { untestedSettings } from '../../../harness/run/judge/untested-settings.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { kafka } from '../../../systems/kafka/system.ts'
+import { takeLead } from '../../../systems/kafka/tables.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const planned = (options) => scenarioFromOptions({ system: 'kafka', ...options }, 1)
@@ -99,4 +100,9 @@ describe('the retention of tombstones', () => {
     ]
     expect(untestedSettings(subject, undefined, faults)).toHaveLength(count)
   })
+})
+
+it('a broker that the cluster does not list is not taken for one without a replica', async () => {
+  const session = { brokers: async () => new Map(), placement: async () => ({ leader: 1, replicas: [1, 2, 3] }) }
+  await expect(takeLead(session, '127.0.0.1:9092', 'k0')).rejects.toThrow('does not list this broker')
 })
