@@ -23,6 +23,8 @@ type Sent = {
   readonly placed: ReadonlySet<string>
   /** The records that may be in the log at an unknown offset. */
   readonly unplaced: ReadonlySet<string>
+  /** Returns true if this record was sent after the acknowledgement of that one. */
+  follows(record: string, earlier: PlacedRecord): boolean
 }
 
 export function recheckTables(history: History): readonly RecheckFinding[] {
@@ -50,10 +52,17 @@ function askedIn({ f, value }: ClientOp): readonly string[] {
   return (f === PUT ? [value as KeyedRecord] : (value as TableTransaction).records).map(String)
 }
 
+function storedIn({ type, f, value }: ClientOp): readonly PlacedRecord[] {
+  if (type !== 'ok') return []
+  return f === PUT ? [value as PlacedRecord] : (value as readonly PlacedRecord[])
+}
+
 function sentIn(writes: readonly ClientOp[]): Sent {
-  const stored = writes.flatMap(({ type, f, value }) =>
-    type !== 'ok' ? [] : f === PUT ? [value] : value,
-  ) as PlacedRecord[]
+  const storedAt = new Map(writes.flatMap((op) => storedIn(op).map((each) => [each, op.index] as const)))
+  const sentAt = new Map(
+    writes.flatMap((op) => (op.type === 'invoke' ? askedIn(op).map((each) => [each, op.index] as const) : [])),
+  )
+  const stored = [...storedAt.keys()]
   const log = stored.filter(([offset]) => offset !== null).sort(([a], [b]) => Number(a) - Number(b))
   const unknown = writes.filter(({ type }) => type === 'info').flatMap(askedIn)
   return {
@@ -61,6 +70,7 @@ function sentIn(writes: readonly ClientOp[]): Sent {
     lastOffset: stored.at(-1)?.[0] ?? -1,
     placed: new Set(log.map(([, record]) => String(record))),
     unplaced: new Set([...unknown, ...stored.flatMap(([offset, record]) => (offset === null ? String(record) : []))]),
+    follows: (record, earlier) => (sentAt.get(record) ?? 0) > (storedAt.get(earlier) ?? Infinity),
   }
 }
 
@@ -80,15 +90,17 @@ function forbiddenRows(ops: readonly ClientOp[]): readonly string[] {
   return failed.some((record) => shown.has(record)) ? [...names, 'aborted-read'] : names
 }
 
-function outdatedRows({ rows }: Table, { replayed, placed, unplaced }: Sent): readonly string[] {
+function outdatedRows({ rows }: Table, { replayed, placed, unplaced, follows }: Sent): readonly string[] {
   const found = new Map(rows.map(([key, ...rest]) => [key, rest]))
-  return [...replayed.values()].flatMap(([due, [key, dueValue]]) => {
+  return [...replayed.values()].flatMap((last) => {
+    const [due, [key, dueValue]] = last
     const [value = null, offset = Infinity] = found.get(key) ?? []
     const record = String([key, value])
     if (value === dueValue || (unplaced.has(record) && offset > Number(due))) return []
     if (value === null) return 'lost-write'
     if (!placed.has(record) && !unplaced.has(record)) return []
-    return offset > Number(due) ? 'duplicate' : dueValue === null ? 'deleted-key-returned' : 'lost-write'
+    if (offset > Number(due)) return 'duplicate'
+    return dueValue === null && !follows(record, last) ? 'deleted-key-returned' : 'lost-write'
   })
 }
 

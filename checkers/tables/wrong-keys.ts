@@ -61,7 +61,9 @@ export class SentRecords {
 
 function ofPresent([key, , offset]: TableRow, shown: SentRecord | undefined, due: SentRecord): AnomalyName | undefined {
   if (shown === due || shown?.key !== key || shown.outcome === 'fail') return undefined
-  if (offset <= (due.offset as number)) return due.value === null ? 'deleted-key-returned' : 'lost-write'
+  // If the value was sent after the tombstone, the log has lost that tombstone and reused its offsets, but no deleted value has returned.
+  const wasDeleted = due.value === null && shown.invocation < due.completion
+  if (offset <= (due.offset as number)) return wasDeleted ? 'deleted-key-returned' : 'lost-write'
   // A producer that retries without idempotence may store an acknowledged record once more, behind a newer one.
   return shown.offset === undefined ? undefined : 'duplicate'
 }

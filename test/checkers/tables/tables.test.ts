@@ -102,6 +102,15 @@ describe('a deleted key in a final table', () => {
   })
 })
 
+it('a tombstone is lost, and no key has returned, if a later value has a lower offset', () => {
+  const records = recordsOf([
+    { key: 1, type: 'ok', deletes: true },
+    { key: 1, type: 'ok' },
+  ]).map((each) => (each.key === 1 && !each.deletes ? { ...each, offset: 0 } : each))
+  const { names, rechecked } = judged(records, twice(read('n1', records, isInLog)))
+  expect([names, rechecked]).toEqual([['lost-write'], ['lost-write']])
+})
+
 describe('a replica that stops before the end', () => {
   const records = recordsOf([])
   const at = (next, afterMs, end = 2) => ({ ...read('n1', records, () => false, { next, end }), afterMs })
