@@ -54,13 +54,18 @@ export function namedDamages(record: RunRecord, history: History): readonly Name
   const { pair, type, time } = history.columns
   return DAMAGES.flatMap(({ name: kind }) => {
     if (!totals[kind]?.count) return []
-    const indices = listedByChecker(record, totals, kind) ?? shownByWitnesses(record, history, kind)
-    const invocations = [...new Set(indices.flatMap((index) => invocationOf(history, index) ?? []))]
+    const listed = listedByChecker(record, totals, kind)
+    const all = (listed ?? shownByWitnesses(record, history, kind)).flatMap(
+      (index) => invocationOf(history, index) ?? [],
+    )
+    const invocations = [...new Set(all)]
     if (invocations.length === 0) return []
-    const ends = invocations.map((index) => pair[index] as number)
+    // A checker lists a transaction once for each of its lost records.
+    const items = listed !== undefined && kind === 'lost' ? all : invocations
+    const ends = items.map((index) => pair[index] as number)
     const acknowledged = ends.filter((end) => OP_TYPES[type[end] as number] === 'ok')
     return {
-      ...damageLabel(totals, kind, invocations.length),
+      ...damageLabel(totals, kind, items.length),
       invocations,
       acknowledgedNs: Float64Array.from(acknowledged, (end) => time[end] as number).sort(),
     }

@@ -43,6 +43,19 @@ describe('the operations that a report marks', () => {
     expect(marked(judged('log', history))).toEqual({ lost: ['send 3'], duplicated: ['send 1'] })
   })
 
+  it('are counted by their records if a transaction has lost several', () => {
+    const { record, history } = judged(
+      'log',
+      logHistory('0 send 1 @0\n0 send 2 @1\n0 send 3 @2\nfinal\n1 seek 0-3 3@2'),
+    )
+    const [result] = record.results
+    const [first] = result.damaged.lost
+    const results = [{ ...result, damaged: { lost: [first, first] } }]
+    expect(namedDamages({ ...record, results }, history)).toMatchObject([
+      { title: '2 lost records', invocations: [first] },
+    ])
+  })
+
   it.each([
     ['acknowledged-writes', 'F: |-r1@5-|', { lost: ['write 2', 'write 3'] }],
     ['acknowledged-writes', 'B: |-r1@5-| |-r2@6-| |-r3@7-|', { stale: ['read [5, 1]', 'read [6, 2]'] }],
