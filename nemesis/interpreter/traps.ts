@@ -111,7 +111,7 @@ type DelayedActions = { readonly actions: readonly PlanStep['action'][]; readonl
 /** Throws Mistake if the step's first fault would pause the server whose call is held. The kernel cannot freeze a thread that waits for the file system. */
 function refuseFreezing(step: PlanStep, when: Trapped, familyOf: FamilyOf): void {
   const { actions = [], delayNs = Infinity } = firstActions(step) ?? {}
-  const freezesCaught = ({ family: name, nodes }: FaultAction): boolean => {
+  const freezesCaught = ({ family: name, nodes }: { readonly family: string; readonly nodes: NodeChoice }): boolean => {
     const family = familyOf(name)
     const freezes = family?.needs.includes('process') === true && family.effects?.includes('pauses-node') === true
     return freezes && (isNamed(IT, nodes) || when.nodes?.every((node) => isNamed(node, nodes)) === true)
