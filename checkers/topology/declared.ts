@@ -12,6 +12,10 @@ import {
 const QUEUE = { kind: 'queue' }
 const MAKE = { f: MAKE_OBJECT, value: QUEUE }
 const MAKE_OWNED = { f: MAKE_OBJECT, value: { kind: 'exclusive queue', isOwned: true } }
+const MAKE_A = { ...MAKE, returns: { ...QUEUE, id: 'a' } }
+const EXCHANGE = { kind: 'exchange', keeps: 'binding' }
+const MAKE_EXCHANGE = { f: MAKE_OBJECT, value: EXCHANGE }
+const BIND = { f: USE_OBJECT, value: { ...EXCHANGE, content: 1 } }
 const USE = { f: USE_OBJECT, value: { ...QUEUE, content: 1 } }
 const REMOVE = { f: REMOVE_OBJECT, value: QUEUE }
 const MAY_REMOVE = { ...REMOVE, type: 'info', process: 9 } as const
@@ -27,10 +31,15 @@ function sample(changes: readonly SampleOperation[], ...states: readonly ObjectS
 export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
   'lost-object': {
     meaning:
-      'a node lacks an object whose creation was acknowledged; for an owned object, only its living owner counts',
+      'a node lacks an acknowledged object or binding, or has an object with another id in its place; for an owned object, only its living owner counts',
     samples: [
       { invalid: sample([MAKE], THERE, GONE), valid: sample([MAKE, MAY_REMOVE], GONE, GONE) },
       { invalid: sample([MAKE_OWNED], { ...GONE, isOfOwner: true }), valid: sample([MAKE_OWNED], GONE) },
+      { invalid: sample([MAKE_A], { ...THERE, id: 'b' }), valid: sample([MAKE_A], { ...THERE, id: 'a' }) },
+      {
+        invalid: sample([MAKE_EXCHANGE, BIND], THERE),
+        valid: sample([MAKE_EXCHANGE, { ...BIND, type: 'info', process: 9 }], THERE),
+      },
     ],
   },
   'deleted-object-returned': {

@@ -33,7 +33,7 @@ export function objectHistoriesOf(history: History): readonly ObjectHistory[] {
     // In a simulation, the workload resumes after the first final reads.
     reads = []
     const { key, f, value } = asked
-    const life = lifeAfter(objects.get(key)?.life, { type: outcome, f, value })
+    const life = lifeAfter(objects.get(key)?.life, { type: outcome, f, value: outcome === 'ok' ? answer.value : value })
     const object = objects.get(key) ?? { key, life, uses: new Map(), answers: new Map(), failures: new Map() }
     objects.set(key, Object.assign(object, { life }))
     if (f === USE_OBJECT) object.uses.set(Object(value).content, invocation)

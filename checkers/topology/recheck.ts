@@ -32,13 +32,16 @@ function anomaliesIn(own: readonly ClientOp[], states: readonly ObjectState[]): 
   const last = changes.at(-1)
   const isKnown = changes.every(({ type }) => type === 'ok')
   const removed = changes.findLast(({ f, type }) => f === REMOVE_OBJECT && type === 'ok')?.index ?? -1
-  const uses = own.filter(({ f, type, index }) => f === USE_OBJECT && type === 'ok' && index < removed)
-  const former = new Set(uses.map(({ value }) => (value as ObjectRequest).content))
-  const witnesses = (last?.value as ObjectRequest | undefined)?.isOwned
-    ? states.filter(({ isOfOwner }) => isOfOwner)
-    : states
+  const uses = own.filter(({ f, type }) => f === USE_OBJECT && type === 'ok')
+  const contentOf = ({ value }: ClientOp) => (value as ObjectRequest).content as number
+  const former = new Set(uses.filter(({ index }) => index < removed).map(contentOf))
+  const made = (last?.value ?? {}) as Partial<ObjectRequest>
+  const witnesses = made.isOwned ? states.filter(({ isOfOwner }) => isOfOwner) : states
+  const kept = made.keeps === undefined ? [] : uses.filter(({ index }) => index > removed).map(contentOf)
+  const lacks = ({ exists, id = made.id, contents = [] }: ObjectState) =>
+    !exists || id !== (made.id ?? id) || kept.some((each) => !contents.includes(each))
   const found = {
-    'lost-object': isKnown && last?.f === MAKE_OBJECT && witnesses.some(({ exists }) => !exists),
+    'lost-object': isKnown && last?.f === MAKE_OBJECT && witnesses.some(lacks),
     'deleted-object-returned':
       isKnown && (last?.f ?? REMOVE_OBJECT) === REMOVE_OBJECT && states.some(({ exists }) => exists),
     'former-contents': states.some(({ contents = [] }) => contents.some((each) => former.has(each))),

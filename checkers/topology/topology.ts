@@ -7,17 +7,16 @@ import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { listed } from '../../harness/core/listed.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { METADATA_DELAY_NS, READ_OBJECT, type WrongObject, wrongObject } from '../../harness/core/topology.ts'
+import { METADATA_DELAY_NS, READ_OBJECT, wrongObject } from '../../harness/core/topology.ts'
 import { concluded } from '../../harness/core/verdict.ts'
 import { namedDamage } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
 import { TOPOLOGY_ANOMALIES } from './declared.ts'
-import { type ObjectAnswer, type ObjectHistory, objectHistoriesOf } from './object-history.ts'
+import { type ObjectHistory, objectHistoriesOf } from './object-history.ts'
 import { recheckTopology } from './recheck.ts'
+import { type Wrong, whatIsWrong } from './sentences.ts'
 
 const NAME = 'topology'
-
-type Wrong = WrongObject<ObjectAnswer> & { readonly object: ObjectHistory }
 
 export const topologyChecker: Checker = {
   name: NAME,
@@ -52,41 +51,20 @@ export const topologyChecker: Checker = {
 function anomalyOf(same: readonly Wrong[], history: History): KnownAnomaly {
   const [first] = same as [Wrong]
   const { name, wrong, object } = first
-  const former = wrong.flatMap(({ contents = [] }) => contents).find((each) => object.life.former.includes(each))
+  const { sentence, content } = whatIsWrong(first)
   const reads = [...object.answers.values()].map(({ invocation }) => invocation)
-  const witness = [object.lastChange, former === undefined ? undefined : object.uses.get(former), ...reads]
+  const witness = [object.lastChange, content === undefined ? undefined : object.uses.get(content), ...reads]
   const more = same.length > 1 ? `. ${same.length} names have this anomaly` : ''
   return {
     name,
     key: object.key,
-    sentence: `${whatIsWrong(first, former)}${more}`,
+    sentence: `${sentence}${more}`,
     ops: opsOf(
       history,
       witness.filter((each) => each !== undefined),
     ),
     wrongReads: wrong.map(({ invocation }) => invocation),
   }
-}
-
-function whatIsWrong(
-  { name, wrong, object: { key, life, answers, lastChange } }: Wrong,
-  former: number | undefined,
-): string {
-  const subject = `the ${life.kind} '${key}'`
-  const nodes = listed(wrong.map(({ node }) => node).sort())
-  const late = `${Math.floor(Math.min(...wrong.map(({ sinceNs }) => sinceNs)) / 1e9)} s after the final reads began`
-  if (name === 'former-contents')
-    return `${subject} was deleted and created again, but through ${nodes} it still has ${former} from its former life`
-  if (name === 'deleted-object-returned')
-    return `${subject} existed on ${nodes} ${late}, although ${lastChange === undefined ? 'its creation had failed' : 'its deletion was acknowledged'}`
-  const owner = life.isOwned ? ", and its owner's connection and consumer were still open" : ''
-  if (name === 'lost-object')
-    return `${subject} was missing on ${nodes} ${late}, although its creation was acknowledged${owner}`
-  const byState = Map.groupBy(answers.values(), ({ exists, id }) =>
-    exists ? `exists${id ? ` with the id ${id}` : ''}` : 'is missing',
-  )
-  const states = [...byState].map(([state, same]) => `${state} on ${listed(same.map(({ node }) => node).sort())}`)
-  return `${late}, ${subject} ${states.join(', but ')}`
 }
 
 function brokenDoubt(objects: readonly ObjectHistory[]): Doubt | undefined {
@@ -98,7 +76,7 @@ function brokenDoubt(objects: readonly ObjectHistory[]): Doubt | undefined {
   })
   if (broken[0] === undefined) return undefined
   const { object, failures } = broken[0]
-  const more = broken.length > 1 ? `, and so did those of ${broken.length - 1} more names` : ''
+  const more = broken.length > 1 ? `. The reads of ${broken.length} names failed in all` : ''
   const sentence = `the last reads of the ${object.life.kind} '${object.key}' through ${listed(failures.map(({ node }) => node).sort())} failed${more}`
   return { ...because('degraded', sentence), lastError: failures[0]?.error as string }
 }

@@ -22,10 +22,19 @@ export type ObjectKind = {
   readonly kind: string
   /** The object may vanish with the connection that made it, so only that owner can tell whether it must exist. */
   readonly isOwned?: true
+  /** The word for the contents, if they are objects too and so must stay, as an exchange's bindings must. Messages may be lost. */
+  readonly keeps?: string
 }
 
-/** `content` is a number that no other use has. A read gets the `former` contents, in case the system cannot list an object's own. */
-export type ObjectRequest = ObjectKind & { readonly content?: number; readonly former?: readonly number[] }
+export type ObjectRequest = ObjectKind & {
+  /** A number that no other use has. */
+  readonly content?: number
+  /** A read gets the `former` contents and those that must be `kept`, in case the system cannot list an object's own. */
+  readonly former?: readonly number[]
+  readonly kept?: readonly number[]
+  /** The acknowledgement of a creation has the system's own id for the new object, if there is one. */
+  readonly id?: string
+}
 
 export type ObjectState = {
   readonly exists: boolean
@@ -38,6 +47,8 @@ export type ObjectState = {
 
 export type ObjectLife = ObjectKind & {
   readonly expected: 'present' | 'absent' | 'either'
+  /** The id that the last acknowledged creation gave. */
+  readonly id?: string | undefined
   /** What was acknowledged in this life of the object, and in those before it. */
   readonly contents: readonly number[]
   readonly former: readonly number[]
@@ -47,12 +58,12 @@ type Completed = { readonly type: CompletionType; readonly f: string; readonly v
 
 /** Returns what is known of a name after this completion, which must not be that of a read. */
 export function lifeAfter(before: ObjectLife | undefined, { type, f, value }: Completed): ObjectLife {
-  const { content, former: _, ...kind } = value as ObjectRequest
+  const { content, id, former: _, kept: __, ...kind } = value as ObjectRequest
   const life = before ?? { ...kind, expected: 'absent', contents: [], former: [] }
   if (f === USE_OBJECT) return type === 'ok' ? { ...life, contents: [...life.contents, content as number] } : life
   if (type === 'fail') return life
   if (type === 'info' || f === RELEASE_OBJECT || life.expected === 'either') return { ...life, expected: 'either' }
-  if (f === MAKE_OBJECT) return { ...life, expected: 'present' }
+  if (f === MAKE_OBJECT) return { ...life, expected: 'present', id }
   return { ...life, expected: 'absent', contents: [], former: [...life.former, ...life.contents] }
 }
 
@@ -62,12 +73,25 @@ export type WrongObject<Answer> = {
   readonly wrong: readonly Answer[]
 }
 
+/** Returns true if the name belongs to another object than the one whose creation was acknowledged. */
+export function isReplaced(life: ObjectLife, { id }: ObjectState): boolean {
+  return life.id !== undefined && id !== undefined && id !== life.id
+}
+
+/** Returns an acknowledged content that the object should have kept, and lacks. */
+export function missingIn(life: ObjectLife, { contents = [] }: ObjectState): number | undefined {
+  return life.keeps === undefined ? undefined : life.contents.find((each) => !contents.includes(each))
+}
+
 /** Compares the nodes' last answers on one name with its life, and with each other. */
 export function wrongObject<Answer extends ObjectState>(
-  { expected, isOwned, former }: ObjectLife,
+  life: ObjectLife,
   answers: readonly Answer[],
 ): WrongObject<Answer> | undefined {
-  const isLost = ({ exists, isOfOwner }: Answer) => !exists && expected === 'present' && (!isOwned || isOfOwner)
+  const { expected, isOwned, former } = life
+  const isWhole = (answer: Answer) =>
+    answer.exists && !isReplaced(life, answer) && missingIn(life, answer) === undefined
+  const isLost = (answer: Answer) => expected === 'present' && !isWhole(answer) && (!isOwned || answer.isOfOwner)
   const states = new Set(answers.map(({ exists, id }) => `${exists} ${id}`))
   const all: readonly WrongObject<Answer>[] = [
     { name: 'lost-object', wrong: answers.filter(isLost) },

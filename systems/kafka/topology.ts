@@ -2,7 +2,7 @@
  * Creates, uses, deletes and reads topics. A broker forwards a change to the controller, and may repeat it after a failover, so even the
  * errors "already exists" and "unknown topic" leave the outcome unknown.
  */
-import { deleteTopicsV6, metadataV12 } from '@platformatic/kafka'
+import { type Connection, deleteTopicsV6, metadataV12 } from '@platformatic/kafka'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { within } from '../../harness/contracts/within.ts'
@@ -55,14 +55,18 @@ export async function invokeOnTopic(
 
 async function carryOut(call: Call, { f, value }: ClientRequest, settings: Settings): Promise<Json> {
   const { target, topic, deadlineMs, maySend } = call
-  if (f === USE_OBJECT) await send(call, (value as ObjectRequest).content as number)
-  else if (f === MAKE_OBJECT || f === REMOVE_OBJECT)
-    await withConnection(brokerAt(target).host, deadlineMs, async (connection) => {
+  const change = <Answer>(ask: (connection: Connection) => Promise<Answer>): Promise<Answer> =>
+    withConnection(brokerAt(target).host, deadlineMs, (connection) => {
       maySend()
-      if (f === MAKE_OBJECT) await createTopic(connection, topic, settings, { deadlineMs })
-      else await deleteTopicsV6.api.async(connection, [{ name: topic }], deadlineMs)
+      return ask(connection)
     })
-  else return read(call)
+  if (f === USE_OBJECT) await send(call, (value as ObjectRequest).content as number)
+  else if (f === REMOVE_OBJECT)
+    await change((connection) => deleteTopicsV6.api.async(connection, [{ name: topic }], deadlineMs))
+  else if (f === MAKE_OBJECT) {
+    const { topics } = await change((connection) => createTopic(connection, topic, settings, { deadlineMs }))
+    return { ...(value as ObjectRequest), ...(topics[0] && { id: topics[0].topicId }) }
+  } else return read(call)
   return value
 }
 

@@ -26,7 +26,7 @@ const KINDS = [
   { headline: 'An accepted input was lost', names: ['lost-input'] },
   { headline: 'An effect that had been seen vanished', names: ['vanished-effect'] },
   { headline: 'A deleted key came back', names: ['deleted-key-returned'] },
-  { headline: 'An object is gone although nobody deleted it', names: ['lost-object'] },
+  { headline: 'An object is gone although no client deleted it', names: ['lost-object'] },
   { headline: 'A deleted object still exists', names: ['deleted-object-returned'] },
   { headline: 'A recreated object has contents of its former life', names: ['former-contents'] },
   { headline: 'The nodes disagree on an object', names: ['objects-differ'] },

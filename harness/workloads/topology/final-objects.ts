@@ -88,8 +88,9 @@ function reading(
       if (reader !== undefined) return pending(this, undefined)
       if (key === undefined || life === undefined || failures >= FAILURES_MAX) return DONE
       if (worker === undefined) return pending(this, undefined)
-      const { kind, isOwned, former } = life
-      const op = { worker, f: READ_OBJECT, key, value: { kind, ...(isOwned && { isOwned }), former } }
+      const { kind, isOwned, keeps, former, contents } = life
+      const value = { kind, ...(isOwned && { isOwned }), former, ...(keeps && { kept: contents }) }
+      const op = { worker, f: READ_OBJECT, key, value }
       return { type: 'op', op, next: reading(names, position, failures, worker) }
     },
     update({ type, worker }: GeneratorEvent) {

@@ -7,8 +7,11 @@ const integer = v.pipe(v.number(), v.integer())
 const request = v.strictObject({
   kind: v.string(),
   isOwned: v.exactOptional(v.literal(true)),
+  keeps: v.exactOptional(v.string()),
   content: v.exactOptional(integer),
   former: v.exactOptional(v.array(integer)),
+  kept: v.exactOptional(v.array(integer)),
+  id: v.exactOptional(v.string()),
 })
 const state = v.strictObject({
   exists: v.boolean(),

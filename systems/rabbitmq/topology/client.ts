@@ -62,12 +62,12 @@ export class TopologyClient implements AsyncClient {
 
   async #carryOut(request: ClientRequest, connectMs: number): Promise<Json> {
     const { f, key: name = '', value } = request
-    const { kind, isOwned, content = 0, former = [] } = value as ObjectRequest
+    const { kind, isOwned, content = 0, former = [], kept = [] } = value as ObjectRequest
     if (isOwned) return this.#asOwner(request, connectMs)
     const object = { channel: await this.#channel(connectMs), name, settings: this.#settings }
     const durable = DURABLE_KINDS[kind] as DurableKind
     try {
-      if (f === READ_OBJECT) return await durable.read(object, former)
+      if (f === READ_OBJECT) return await durable.read(object, [...former, ...kept])
       if (f === MAKE_OBJECT) await durable.make(object)
       else await (f === REMOVE_OBJECT ? durable.remove(object) : durable.use(object, content))
       return value

@@ -1,6 +1,7 @@
 /** Makes, uses, removes and reads durable queues, exchanges and bindings, each on a channel with confirms. */
 import type { ConfirmChannel } from 'amqplib'
 import type { Settings } from '../../../harness/contracts/options.ts'
+import { until } from '../../../harness/contracts/until.ts'
 import { messageOf } from '../../../harness/core/errors.ts'
 import type { ObjectState } from '../../../harness/core/topology.ts'
 import { TRIAL_CONTENT } from '../../topology.ts'
@@ -10,6 +11,8 @@ import { brokerVersion } from '../delivery-limit.ts'
 /** All bindings lead to this queue. Each binding declares it first, so that none depends on the outcome of an earlier operation. */
 const TARGET = 'bound'
 const DIRECT = 'amq.direct'
+/** The reader of another node may hold a queue's messages for a moment. */
+const TRIAL = { withinMs: 1_000, everyMs: 20 }
 
 type Named = { readonly channel: ConfirmChannel; readonly name: string; readonly settings: Settings }
 
@@ -17,7 +20,8 @@ export type DurableKind = {
   make(object: Named): Promise<unknown>
   use(object: Named, content: number): Promise<unknown>
   remove(object: Named): Promise<unknown>
-  read(object: Named, former: readonly number[]): Promise<ObjectState>
+  /** An exchange cannot list its contents, so it tries the `suspected` ones. */
+  read(object: Named, suspected: readonly number[]): Promise<ObjectState>
 }
 
 export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
@@ -30,7 +34,11 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
       await deliver(channel, '', name, TRIAL_CONTENT)
       // The messages return to the queue when the channel closes.
       const contents: number[] = []
-      for (let got = await channel.get(name); got; got = await channel.get(name)) contents.push(Number(got.content))
+      const hasArrived = await until(TRIAL, async () => {
+        for (let got = await channel.get(name); got; got = await channel.get(name)) contents.push(Number(got.content))
+        return contents.includes(TRIAL_CONTENT)
+      })
+      if (!hasArrived) throw new Error('the queue confirmed a message, but did not deliver it')
       return { exists: true, contents: contents.filter((each) => each !== TRIAL_CONTENT) }
     },
   },
@@ -39,13 +47,13 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
     make: ({ channel, name }) => channel.assertExchange(name, 'direct', { durable: true }),
     use: (object, content) => bind(object, object.name, String(content)),
     remove: ({ channel, name }) => channel.deleteExchange(name),
-    async read(object, former) {
+    async read(object, suspected) {
       const { channel, name } = object
       if (!(await exists(channel.checkExchange(name)))) return { exists: false }
       await bind(object, name, String(TRIAL_CONTENT))
       await deliver(channel, name, String(TRIAL_CONTENT), TRIAL_CONTENT)
       const contents: number[] = []
-      for (const each of former) if (await isRouted(channel, name, String(each), TRIAL_CONTENT)) contents.push(each)
+      for (const each of suspected) if (await isRouted(channel, name, String(each), TRIAL_CONTENT)) contents.push(each)
       return { exists: true, contents }
     },
   },

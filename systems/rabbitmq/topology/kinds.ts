@@ -5,7 +5,7 @@ export const EXCLUSIVE = 'exclusive queue'
 
 export const objectKinds: readonly ObjectKind[] = [
   { kind: 'queue' },
-  { kind: 'exchange' },
+  { kind: 'exchange', keeps: 'binding' },
   { kind: 'binding' },
   { kind: EXCLUSIVE, isOwned: true },
   { kind: 'auto-delete queue', isOwned: true },

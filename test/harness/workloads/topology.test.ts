@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { topologyChecker } from '../../../checkers/topology/topology.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
+import { topology } from '../../../harness/workloads/topology/topology.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
 import { onServers } from '../../support/sick-store/runs.ts'
 
@@ -42,6 +43,36 @@ describe('a node that is wrong about an object', () => {
   it('passes if it catches up within the delay', async () => {
     const outcome = await run(onN2(({ nowMs }) => nowMs < 20_000 && { exists: true }))
     expect(outcome).toMatchObject({ verdict: 'valid', hasFired: true })
+  })
+})
+
+it('an object with another id than its creation gave is lost, although all nodes agree', async () => {
+  const answer = ({ f, key, value }) => {
+    if (key === 'k0' && f === 'make-object') return { value: { ...value, id: 'a' } }
+    return key === 'k0' && f === 'read-object' && { value: { exists: true, id: 'b' } }
+  }
+  const outcome = await run({ answer })
+  expect(anomalyOf(outcome).sentence).toMatch(/'k0' had the id b on n1, n2 and n3 .* acknowledged with the id a$/)
+  expect(topologyChecker.twin(outcome.history)).toEqual([{ name: 'lost-object', key: 'k0' }])
+})
+
+describe('an exchange', () => {
+  const generator = (context) =>
+    topology.generator({ ...context, objectKinds: [{ kind: 'exchange', keeps: 'binding' }] })
+  const runWith = (contentsOf) => {
+    const answer = (call) =>
+      call.f === 'read-object' && { value: { exists: call.data.has(call.key), contents: contentsOf(call) } }
+    return onServers('topology', { fromMs: 0, answer }, { rate: '60', changes: { generator } })
+  }
+
+  it('passes if it has the bindings that its reads ask for', async () => {
+    expect((await runWith(({ value }) => value.kept)).verdict).toBe('valid')
+  })
+
+  it('is damaged if it lacks an acknowledged binding on one node', async () => {
+    const outcome = await runWith(({ node, value }) => value.kept.slice(node === 'n2' ? 1 : 0))
+    expect(anomalyOf(outcome).sentence).toMatch(/lacked its acknowledged binding \d+ on n2 when/)
+    expect(topologyChecker.twin(outcome.history)).toContainEqual({ name: 'lost-object', key: anomalyOf(outcome).key })
   })
 })
 
