@@ -44,6 +44,8 @@ export function damageLabel(totals: Totals, kind: DamageKind, marked: number): D
 
 export type NamedDamage = DamageLabel & {
   readonly invocations: readonly number[]
+  /** The number of damaged items, of which a transaction may have several. */
+  readonly items: number
   /** The times at which those with the outcome ok completed, in ascending order. */
   readonly acknowledgedNs: Float64Array
 }
@@ -60,13 +62,14 @@ export function namedDamages(record: RunRecord, history: History): readonly Name
     )
     const invocations = [...new Set(all)]
     if (invocations.length === 0) return []
-    // A checker lists a transaction once for each of its lost records.
-    const items = listed !== undefined && kind === 'lost' ? all : invocations
+    // A checker lists a transaction once for each of its damaged records.
+    const items = listed !== undefined && kind !== 'stale' ? all : invocations
     const ends = items.map((index) => pair[index] as number)
     const acknowledged = ends.filter((end) => OP_TYPES[type[end] as number] === 'ok')
     return {
       ...damageLabel(totals, kind, items.length),
       invocations,
+      items: items.length,
       acknowledgedNs: Float64Array.from(acknowledged, (end) => time[end] as number).sort(),
     }
   })
@@ -119,7 +122,7 @@ export function damageDuring(damages: readonly NamedDamage[], fault: FaultView):
  * none, because the report's example gives its time. Neither has damage that is allowed, nor a run without faults.
  */
 export function timingText(damage: NamedDamage, faults: readonly FaultView[]): string | undefined {
-  const { kind, invocations, acknowledgedNs } = damage
+  const { kind, invocations, items, acknowledgedNs } = damage
   if (damage.isAllowed || invocations.length < 2 || faults.length === 0) return undefined
   const hit = faults.filter((fault) => countDuring(damage, fault) > 0)
   const worst = hit.toSorted((a, b) => countDuring(damage, b) - countDuring(damage, a)).slice(0, MOST_FAULTS)
@@ -141,10 +144,10 @@ export function timingText(damage: NamedDamage, faults: readonly FaultView[]): s
   if (parts.length === 0) return undefined
   const verb = kind === 'stale' ? 'answered' : 'acknowledged'
   const texts = parts.map(({ number, when }, i) => {
-    const amount = number === invocations.length ? 'all' : count(number)
+    const amount = number === items ? 'all' : count(number)
     return i === 0 ? `${amount} ${number === 1 ? 'was' : 'were'} ${verb} ${when}` : `${amount} ${when}`
   })
-  const unanswered = invocations.length - acknowledgedNs.length
+  const unanswered = items - acknowledgedNs.length
   const isFollowed = faults.some(({ startNs = 0 }) => startNs > (acknowledgedNs[0] as number))
   const overlaps = named.reduce((sum, { number }) => sum + number, 0) > during(worst)
   return [

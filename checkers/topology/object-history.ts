@@ -13,6 +13,8 @@ export type ObjectHistory = {
   life: ObjectLife
   /** The invocation of the last request that may have made or removed the object. */
   lastChange?: number
+  /** The function of that request, if its outcome is unknown. */
+  unknownChange?: string
   /** The invocations of the uses, by their contents. */
   readonly uses: Map<number, number>
   /** The last successful read of each node, and the last failed one if no success has followed it. */
@@ -37,7 +39,8 @@ export function objectHistoriesOf(history: History): readonly ObjectHistory[] {
     const object = objects.get(key) ?? { key, life, uses: new Map(), answers: new Map(), failures: new Map() }
     objects.set(key, Object.assign(object, { life }))
     if (f === USE_OBJECT) object.uses.set(Object(value).content, invocation)
-    else if (outcome !== 'fail') Object.assign(object, { lastChange: invocation })
+    else if (outcome !== 'fail')
+      Object.assign(object, { lastChange: invocation, ...(outcome === 'info' && { unknownChange: f }) })
   }
   for (const { asked, answer } of reads) {
     const object = objects.get(asked.key as string)

@@ -7,7 +7,7 @@ import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { listed } from '../../harness/core/listed.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
-import { METADATA_DELAY_NS, READ_OBJECT, wrongObject } from '../../harness/core/topology.ts'
+import { MAKE_OBJECT, METADATA_DELAY_NS, READ_OBJECT, REMOVE_OBJECT, wrongObject } from '../../harness/core/topology.ts'
 import { concluded } from '../../harness/core/verdict.ts'
 import { namedDamage } from '../figures.ts'
 import { opsOf } from '../operation-text.ts'
@@ -17,6 +17,7 @@ import { recheckTopology } from './recheck.ts'
 import { type Wrong, whatIsWrong } from './sentences.ts'
 
 const NAME = 'topology'
+const CHANGES: { readonly [f: string]: string } = { [MAKE_OBJECT]: 'creation', [REMOVE_OBJECT]: 'deletion' }
 
 export const topologyChecker: Checker = {
   name: NAME,
@@ -36,7 +37,7 @@ export const topologyChecker: Checker = {
     const early = found.find((each) => !isLate(each))
     const made = objects.filter(({ life }) => life.expected === 'present' && !life.isOwned)
     const owned = objects.filter(({ answers }) => answers.values().some(({ isOfOwner }) => isOfOwner))
-    const lost = (byName.get('lost-object') ?? []).flatMap(({ object }) => object.lastChange ?? [])
+    const lost = (byName.get('lost-object') ?? []).flatMap((each) => blamedRequest(each) ?? [])
     return {
       checker: NAME,
       ...concluded(anomalies, brokenDoubt(objects) ?? unreadDoubt(objects, early)),
@@ -48,17 +49,22 @@ export const topologyChecker: Checker = {
   },
 }
 
+/** Returns the invocation of the use that left the wrong content, or else that of the last change. */
+function blamedRequest(wrong: Wrong): number | undefined {
+  const { content } = whatIsWrong(wrong)
+  return content === undefined ? wrong.object.lastChange : wrong.object.uses.get(content)
+}
+
 function anomalyOf(same: readonly Wrong[], history: History): KnownAnomaly {
   const [first] = same as [Wrong]
   const { name, wrong, object } = first
-  const { sentence, content } = whatIsWrong(first)
   const reads = [...object.answers.values()].map(({ invocation }) => invocation)
-  const witness = [object.lastChange, content === undefined ? undefined : object.uses.get(content), ...reads]
+  const witness = [object.lastChange, blamedRequest(first), ...reads]
   const more = same.length > 1 ? `. ${same.length} names have this anomaly` : ''
   return {
     name,
     key: object.key,
-    sentence: `${sentence}${more}`,
+    sentence: `${whatIsWrong(first).sentence}${more}`,
     ops: opsOf(
       history,
       witness.filter((each) => each !== undefined),
@@ -76,8 +82,10 @@ function brokenDoubt(objects: readonly ObjectHistory[]): Doubt | undefined {
   })
   if (broken[0] === undefined) return undefined
   const { object, failures } = broken[0]
-  const more = broken.length > 1 ? `. The reads of ${broken.length} names failed in all` : ''
-  const sentence = `the last reads of the ${object.life.kind} '${object.key}' through ${listed(failures.map(({ node }) => node).sort())} failed${more}`
+  const change = CHANGES[object.unknownChange ?? '']
+  const after = change === undefined ? '' : `, after a ${change} of unknown outcome`
+  const more = broken.length > 1 ? `. In total, the reads of ${broken.length} names failed` : ''
+  const sentence = `the last reads of the ${object.life.kind} '${object.key}' through ${listed(failures.map(({ node }) => node).sort())} failed${after}${more}`
   return { ...because('degraded', sentence), lastError: failures[0]?.error as string }
 }
 

@@ -33,7 +33,8 @@ export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
       const sample: Rank[] = []
       if (await finishesDuring(app, () => sendSingle(app, () => false, sample))) samples.push(sample)
     }
-    return rankedPoints(samples)
+    // A single sample cannot tell a poller's request from one of the input.
+    return samples.length > 1 ? rankedPoints(samples) : []
   })
 }
 

@@ -52,7 +52,7 @@ describe('the operations that a report marks', () => {
     const [first] = result.damaged.lost
     const results = [{ ...result, damaged: { lost: [first, first] } }]
     expect(namedDamages({ ...record, results }, history)).toMatchObject([
-      { title: '2 lost records', invocations: [first] },
+      { title: '2 lost records', items: 2, invocations: [first] },
     ])
   })
 

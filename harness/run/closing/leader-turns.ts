@@ -240,9 +240,11 @@ export class LeaderTurns {
 }
 
 function notElected(node: string, { error }: ClientOp): Doubt {
-  const sentence = `ordeal could not make ${node} the leader, so its replica was not read`
-  const advice = "Look for the cause in that server's log"
-  return { ...because('no-final-read', sentence, advice), ...(error && { lastError: error.message }) }
+  return because(
+    'no-final-read',
+    `ordeal could not make ${node} the leader (${error?.message ?? 'no answer'}), so it read no replica there`,
+    "Look for the cause in the servers' logs. To read only the leader's replica, add --skip-leader-turns",
+  )
 }
 
 function mark(value: PhaseOp['value']): Generator {

@@ -59,7 +59,10 @@ describe('the leader turns of a compacted log', () => {
 
   it('leave the verdict open if a node cannot be elected', async () => {
     const { verdict, doubts } = await run({ refuses: ({ f, node }) => f === 'take-lead' && node === 'n3' })
-    expect([verdict, doubts[0].sentence]).toEqual(['unknown', expect.stringContaining('could not make n3 the leader')])
+    expect([verdict, doubts[0].sentence]).toEqual([
+      'unknown',
+      expect.stringMatching(/could not make n3 the leader \(.+\)/),
+    ])
   })
 
   it('leave the verdict open if another replica answers in a turn', async () => {

@@ -1,6 +1,7 @@
 /** Runs the workload on a store whose node n2 may be wrong about the objects. */
 import { describe, expect, it } from 'vitest'
 import { topologyChecker } from '../../../checkers/topology/topology.ts'
+import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { topology } from '../../../harness/workloads/topology/topology.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
@@ -72,6 +73,8 @@ describe('an exchange', () => {
   it('is damaged if it lacks an acknowledged binding on one node', async () => {
     const outcome = await runWith(({ node, value }) => value.kept.slice(node === 'n2' ? 1 : 0))
     expect(anomalyOf(outcome).sentence).toMatch(/lacked its acknowledged binding \d+ on n2 when/)
+    const { damaged } = outcome.record.results.find(({ checker }) => checker === 'topology')
+    expect(new Set(damaged.lost.map((index) => outcome.history.op(index).f))).toEqual(new Set(['use-object']))
     expect(topologyChecker.twin(outcome.history)).toContainEqual({ name: 'lost-object', key: anomalyOf(outcome).key })
   })
 })
@@ -87,6 +90,17 @@ describe('an object whose reads fail through one node', () => {
       'unknown',
       [{ code: 'degraded', sentence: expect.stringMatching(/'k0' through n2/) }],
     ])
+  })
+
+  it('is named with its deletion, if that had no answer', () => {
+    const value = { kind: 'queue' }
+    const read = { f: 'read-object', value, type: 'fail' }
+    const changes = [
+      { f: 'make-object', value },
+      { f: 'remove-object', value, type: 'info', process: 9 },
+    ]
+    const { reason } = topologyChecker.check(historyOf([...changes, 'final', read, { ...read, afterMs: 21_000 }]))
+    expect(reason).toMatch(/failed, after a deletion of unknown outcome$/)
   })
 
   it('passes if it works later', async () => {
