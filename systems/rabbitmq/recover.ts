@@ -30,11 +30,26 @@ export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
   if (offline.length > 0) return offline
   // An exclusive queue answers only its own connection.
   const shared = new Map(known.flatMap((queue) => (queue.exclusive ? [] : [[`${queue.vhost} ${queue.name}`, queue]])))
-  return named(
+  const failing = await named(
     nodes,
     async (node) =>
       (await unconfirmed(node, deadlineMs, settings)) ?? (await unanswered(node, [...shared.values()], deadlineMs)),
   )
+  return withoutBystanders(failing, known)
+}
+
+/** Leaves out the nodes that only wait for a classic queue which does not answer on its own node either. This function is exported for tests. */
+export function withoutBystanders(failing: readonly StuckNode[], all: readonly QueueReport[]): readonly StuckNode[] {
+  const isHost = ({ node, reason }: StuckNode) =>
+    all.some(
+      (queue) => queue.members === undefined && queue.node === erlangName(node) && reason === silenceOf(queue.name),
+    )
+  const explained = new Set(failing.filter(isHost).map(({ reason }) => reason))
+  return failing.filter((each) => isHost(each) || !explained.has(each.reason))
+}
+
+function silenceOf(queue: string): string {
+  return `queue ${queue} does not answer`
 }
 
 async function named(
@@ -119,7 +134,7 @@ async function unanswered(
       const connection = connections.get(vhost) as AmqpConnection
       const { channel } = await connection.channel(Math.max(1, endMs - performance.now()))
       const answer = await within(endMs - performance.now(), channel.checkQueue(queue), undefined)
-      if (answer === undefined) return `queue ${queue} does not answer`
+      if (answer === undefined) return silenceOf(queue)
       await channel.close()
     }
     return undefined
