@@ -40,16 +40,20 @@ export function objectLine(history: History, anomaly: Anomaly, witness: Readonly
 
 function changeStep(change: LifeOperation): LifeStep {
   const { content } = change.asked as ObjectRequest
-  const what = `${VERBS[change.f]}${content === undefined ? '' : ` with ${content}`}`
+  const { id } = (change.value ?? change.asked) as ObjectRequest
+  const detail = id === undefined ? content : `the id ${named(id)}`
+  const what = `${VERBS[change.f]}${detail === undefined ? '' : ` with ${detail}`}`
   return writeStep(change, `${what} by ${whoOf(change)}, ${outcomeText(change, 'acknowledged')}`)
 }
 
-function stateText({ node = 'a node', value }: LifeOperation): string {
+function stateText({ node = 'a node', asked, value }: LifeOperation): string {
   const { exists, id, contents = [], isOfOwner } = value as ObjectState
   const details = [
     id && `the id ${named(id)}`,
     contents.length > 0 && `the contents ${contents.slice(0, 5).join(', ')}`,
   ]
   const has = details.filter(Boolean).join(' and ')
-  return `${isOfOwner ? 'its owner at ' : ''}${named(node)} ${exists ? 'has it' : 'lacks it'}${has && `, with ${has}`}`
+  const missing = exists ? ((asked as ObjectRequest).kept ?? []).filter((each) => !contents.includes(each)) : []
+  const lacks = missing.length > 0 ? `, but without ${missing.slice(0, 5).join(', ')}` : ''
+  return `${isOfOwner ? 'its owner at ' : ''}${named(node)} ${exists ? 'has it' : 'lacks it'}${has && `, with ${has}`}${lacks}`
 }

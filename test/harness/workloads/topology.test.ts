@@ -9,6 +9,8 @@ import { onServers } from '../../support/sick-store/runs.ts'
 
 const run = (behaviour) => onServers('topology', { fromMs: 0, ...behaviour }, { rate: '60' })
 const anomalyOf = ({ record }) => record.results.find(({ checker }) => checker === 'topology').anomalies[0]
+const stepsOf = (outcome) =>
+  lifeLines(outcome.record, outcome.history, anomalyOf(outcome)).lines[0].steps.map(({ description }) => description)
 const onN2 = (answer) => ({
   answer(call) {
     const value = call.f === 'read-object' && call.node === 'n2' && answer(call)
@@ -54,6 +56,7 @@ it('an object with another id than its creation gave is lost, although all nodes
   }
   const outcome = await run({ answer })
   expect(anomalyOf(outcome).sentence).toMatch(/'k0' had the id b on n1, n2 and n3 .* acknowledged with the id a$/)
+  expect(stepsOf(outcome)[0]).toMatch(/^created with the id a by/)
   expect(topologyChecker.twin(outcome.history)).toEqual([{ name: 'lost-object', key: 'k0' }])
 })
 
@@ -73,6 +76,7 @@ describe('an exchange', () => {
   it('is damaged if it lacks an acknowledged binding on one node', async () => {
     const outcome = await runWith(({ node, value }) => value.kept.slice(node === 'n2' ? 1 : 0))
     expect(anomalyOf(outcome).sentence).toMatch(/lacked its acknowledged binding \d+ on n2 when/)
+    expect(stepsOf(outcome)).toContainEqual(expect.stringMatching(/^n2 has it.*, but without \d+$/))
     const { damaged } = outcome.record.results.find(({ checker }) => checker === 'topology')
     expect(new Set(damaged.lost.map((index) => outcome.history.op(index).f))).toEqual(new Set(['use-object']))
     expect(topologyChecker.twin(outcome.history)).toContainEqual({ name: 'lost-object', key: anomalyOf(outcome).key })
