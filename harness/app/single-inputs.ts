@@ -33,7 +33,7 @@ export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
       const sample: Rank[] = []
       if (await finishesDuring(app, () => sendSingle(app, () => false, sample))) samples.push(sample)
     }
-    // A single sample cannot tell a poller's request from one of the input.
+    // With a single sample, a poller's request looks like a request that the input caused.
     return samples.length > 1 ? rankedPoints(samples) : []
   })
 }

@@ -54,6 +54,6 @@ function stateText({ node = 'a node', asked, value }: LifeOperation): string {
   ]
   const has = details.filter(Boolean).join(' and ')
   const missing = exists ? ((asked as ObjectRequest).kept ?? []).filter((each) => !contents.includes(each)) : []
-  const lacks = missing.length > 0 ? `, but without ${missing.slice(0, 5).join(', ')}` : ''
+  const lacks = missing.length > 0 ? `, but without the contents ${missing.slice(0, 5).join(', ')}` : ''
   return `${isOfOwner ? 'its owner at ' : ''}${named(node)} ${exists ? 'has it' : 'lacks it'}${has && `, with ${has}`}${lacks}`
 }

@@ -35,17 +35,15 @@ export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
     async (node) =>
       (await unconfirmed(node, deadlineMs, settings)) ?? (await unanswered(node, [...shared.values()], deadlineMs)),
   )
-  return withoutBystanders(failing, known)
+  return hostsFirst(failing, known)
 }
 
-/** Leaves out the nodes that only wait for a classic queue which does not answer on its own node either. This function is exported for tests. */
-export function withoutBystanders(failing: readonly StuckNode[], all: readonly QueueReport[]): readonly StuckNode[] {
+/** The others may only be waiting for a classic queue, so its own node is restarted first. This function is exported for tests. */
+export function hostsFirst(failing: readonly StuckNode[], all: readonly QueueReport[]): readonly StuckNode[] {
+  const classic = all.filter(({ members }) => members === undefined)
   const isHost = ({ node, reason }: StuckNode) =>
-    all.some(
-      (queue) => queue.members === undefined && queue.node === erlangName(node) && reason === silenceOf(queue.name),
-    )
-  const explained = new Set(failing.filter(isHost).map(({ reason }) => reason))
-  return failing.filter((each) => isHost(each) || !explained.has(each.reason))
+    classic.some((queue) => queue.node === erlangName(node) && reason === silenceOf(queue.name))
+  return failing.toSorted((a, b) => Number(isHost(b)) - Number(isHost(a)))
 }
 
 function silenceOf(queue: string): string {

@@ -76,7 +76,7 @@ describe('an exchange', () => {
   it('is damaged if it lacks an acknowledged binding on one node', async () => {
     const outcome = await runWith(({ node, value }) => value.kept.slice(node === 'n2' ? 1 : 0))
     expect(anomalyOf(outcome).sentence).toMatch(/lacked its acknowledged binding \d+ on n2 when/)
-    expect(stepsOf(outcome)).toContainEqual(expect.stringMatching(/^n2 has it.*, but without \d+$/))
+    expect(stepsOf(outcome)).toContainEqual(expect.stringMatching(/^n2 has it.*, but without the contents \d+$/))
     const { damaged } = outcome.record.results.find(({ checker }) => checker === 'topology')
     expect(new Set(damaged.lost.map((index) => outcome.history.op(index).f))).toEqual(new Set(['use-object']))
     expect(topologyChecker.twin(outcome.history)).toContainEqual({ name: 'lost-object', key: anomalyOf(outcome).key })

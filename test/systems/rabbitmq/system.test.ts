@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import { queueArguments } from '../../../systems/rabbitmq/declare.ts'
 import type { QueueReport } from '../../../systems/rabbitmq/management.ts'
-import { withoutBystanders, withoutQuorum } from '../../../systems/rabbitmq/recover.ts'
+import { hostsFirst, withoutQuorum } from '../../../systems/rabbitmq/recover.ts'
 import { leaderAmong, memberStatus, requireOneCluster } from '../../../systems/rabbitmq/status.ts'
 import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
 
@@ -249,11 +249,11 @@ describe('a queue that does not answer', () => {
   const classic = { name: 'k1', node: 'rabbit@n2' }
 
   it.each([
-    ['blames only its own node if it is classic', classic, ['n1', 'n2', 'n3'], ['n2']],
-    ['blames the others if it answers on its own node', classic, ['n1', 'n3'], ['n1', 'n3']],
-    ['blames every node if it is replicated', { ...classic, members: ['rabbit@n2'] }, ['n1', 'n2'], ['n1', 'n2']],
+    ['has its own node restarted first if it is classic', classic, ['n1', 'n2', 'n3'], ['n2', 'n1', 'n3']],
+    ['blames only the others if it answers on its own node', classic, ['n1', 'n3'], ['n1', 'n3']],
+    ['prefers no node if it is replicated', { ...classic, members: ['rabbit@n2'] }, ['n1', 'n2'], ['n1', 'n2']],
   ])('%s', (_, queue, nodes, blamed) => {
     const failing = nodes.map((node) => ({ node, reason: 'queue k1 does not answer' }))
-    expect(withoutBystanders(failing, [queue]).map(({ node }) => node)).toEqual(blamed)
+    expect(hostsFirst(failing, [queue]).map(({ node }) => node)).toEqual(blamed)
   })
 })
