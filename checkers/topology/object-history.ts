@@ -13,7 +13,7 @@ export type ObjectHistory = {
   life: ObjectLife
   /** The invocation of the last request that may have made or removed the object. */
   lastChange?: number
-  /** The function of that request, if its outcome is unknown. */
+  /** If the last change has an unknown outcome, this is its function, such as 'remove-object'. */
   unknownChange?: string
   /** The invocations of the uses, by their contents. */
   readonly uses: Map<number, number>

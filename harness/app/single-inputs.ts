@@ -33,7 +33,7 @@ export async function learnRanks(app: App): Promise<readonly ServicePoint[]> {
       const sample: Rank[] = []
       if (await finishesDuring(app, () => sendSingle(app, () => false, sample))) samples.push(sample)
     }
-    // With a single sample, a poller's request looks like a request that the input caused.
+    // Only a comparison of several inputs can tell their database requests from those that a timer sends meanwhile.
     return samples.length > 1 ? rankedPoints(samples) : []
   })
 }
@@ -76,7 +76,7 @@ async function sendSingle(app: App, isDone: () => boolean, requests: Rank[] = []
   app.trails.ranks.watching = requests
   await feed?.sendOne()
   // A service may pause between two requests, so silence before the result does not show that it has finished.
-  // A test's own read might cause requests too, so under `cluster()` the usual delay stands in for the result.
+  // Under `cluster()`, reading the results might cause database requests too, so ordeal waits for the usual delay instead.
   const resultMs = feed?.followsResults ? IDLE_MS : Math.min(IDLE_MS, app.usualDelayMs)
   await until({ ...wait, withinMs: resultMs }, () => feed?.isIdle || isDone())
   await until({ ...wait, withinMs: BACKGROUND_MS }, () => requests.length > 0 || isDone())

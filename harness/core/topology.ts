@@ -22,7 +22,7 @@ export type ObjectKind = {
   readonly kind: string
   /** The object may vanish with the connection that made it, so only that owner can tell whether it must exist. */
   readonly isOwned?: true
-  /** The word for the contents, if they are objects too and so must stay, as an exchange's bindings must. Messages may be lost. */
+  /** If the object must keep its contents, this is the word for one of them, such as 'binding'. A queue's messages are not checked. */
   readonly keeps?: string
 }
 

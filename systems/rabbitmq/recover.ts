@@ -38,7 +38,10 @@ export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
   return hostsFirst(failing, known)
 }
 
-/** The others may only be waiting for a classic queue, so its own node is restarted first. This function is exported for tests. */
+/**
+ * Puts the node that hosts a silent classic queue first, since the recovery restarts nodes in this order. The other nodes may only be
+ * waiting for that queue. This function is exported for tests.
+ */
 export function hostsFirst(failing: readonly StuckNode[], all: readonly QueueReport[]): readonly StuckNode[] {
   const classic = all.filter(({ members }) => members === undefined)
   const isHost = ({ node, reason }: StuckNode) =>
