@@ -3,7 +3,7 @@ import { type TestContext, type TestOptions, test } from 'vitest'
 import { HarnessError, InternalError, UsageError } from '../core/errors.ts'
 import { withPagesInHint } from '../execute/package-paths.ts'
 import { pasteable } from '../execute/pasteable.ts'
-import { FAILURE_NAME, printLine } from './test-run.ts'
+import { FAILURE_NAME } from './test-run.ts'
 
 type Declare = (name: string, options: TestOptions, run: (context: TestContext) => Promise<void>) => void
 
@@ -36,5 +36,7 @@ export function refuseBody(helper: string, options: unknown, further: readonly u
       hint: "For assertions of your own, write an ordinary test() that awaits run() or cluster() from 'ordeal'.",
     })
   if (further.some((argument) => argument !== undefined))
-    printLine(`warning: ${helper} takes only a name and options, and ignores further arguments such as a timeout`)
+    throw new UsageError('BAD_OPTION', `${helper} takes only a name and options`, {
+      hint: 'Remove the further argument. The test needs no timeout, because ordeal derives one from the options.',
+    })
 }

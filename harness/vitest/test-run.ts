@@ -9,6 +9,7 @@ import { DEFAULTS, overtimeMs } from '../core/defaults.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../core/eventually.ts'
+import { unknownName } from '../core/nearest.ts'
 import { duration } from '../core/option-values.ts'
 import { visible } from '../core/visible.ts'
 import type { Observer } from '../execute/observer.ts'
@@ -19,6 +20,9 @@ import type { CellRunner } from '../suite/runner-contract.ts'
 
 export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
+
+const DEMANDS = ['required', 'optional']
+const HOW_TO_SKIP = 'To skip the tests that need an engine, set ORDEAL_CONTAINERS=optional.'
 
 const REMOVAL_MS = 120_000
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
@@ -50,24 +54,31 @@ export function checkTime({ time }: CellOptions): void {
   if (time !== undefined) duration('time', time)
 }
 
-/**
- * Skips the test if the system needs a container engine and there is none. With ORDEAL_CONTAINERS=required it rejects
- * instead.
- */
+/** Skips the test if the system needs a container engine and there is none. Where an engine is required, it rejects instead. */
 export async function skipWithoutEngine(system: System, skip: (why: string) => void): Promise<void> {
   if (system.runtime !== 'containers' || isLocal(system)) return
+  const isRequired = isEngineRequired()
   const { connectEngine } = await import('../runtime/docker/engine/engine.ts')
   try {
     await connectEngine()
   } catch (error) {
-    const isMissing = error instanceof EnvironmentError && error.code === 'NO_ENGINE'
-    if (!isMissing || process.env['ORDEAL_CONTAINERS'] === 'required') throw error
+    if (!(error instanceof EnvironmentError) || error.code !== 'NO_ENGINE') throw error
+    if (isRequired)
+      throw new EnvironmentError(error.code, error.message, { hint: [error.hint ?? [], HOW_TO_SKIP].flat().join('\n') })
     // Vitest's default reporter only counts skipped tests.
     printLine(
       `warning: a test of ${system.name} is skipped: ${error.message}. With ORDEAL_CONTAINERS=required it fails instead.`,
     )
     skip(`${error.message} (npx ordeal doctor tells more)`)
   }
+}
+
+/** CI requires an engine by default, because a job that has lost its engine would otherwise pass without having tested anything. */
+function isEngineRequired(): boolean {
+  const { ORDEAL_CONTAINERS: demand, CI = '' } = process.env
+  if (!demand) return !['', '0', 'false'].includes(CI.toLowerCase())
+  if (!DEMANDS.includes(demand)) throw unknownName('BAD_OPTION', 'value of ORDEAL_CONTAINERS', demand, DEMANDS)
+  return demand === 'required'
 }
 
 /**
