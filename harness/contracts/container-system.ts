@@ -189,8 +189,6 @@ export type ContainerSystem = SystemFacts & {
   readonly advertising?: Advertising
   /** The versions for which ordeal can build an image. The first is the default. */
   readonly versions: readonly string[]
-  /** This version runs, with a warning, if the default's image cannot be had or the options do not fit the default. */
-  readonly fallbackVersion?: string
   image(version: string): ImageRecipe
   /**
    * Returns the name under which the vendor publishes this version, such as 'rabbitmq:4.1.0-management'. The version

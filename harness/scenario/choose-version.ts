@@ -1,4 +1,7 @@
-/** Chooses the servers' version if the user names none. This is the only place where a test falls back to another version. */
+/**
+ * Chooses the servers' version if the user names none: the one that the user's files state, or the default if that one cannot be had.
+ * A test never falls back from the default, because another release may have bugs that the user has not asked to meet.
+ */
 import type { System } from '../contracts/system.ts'
 import { HarnessError, UsageError } from '../core/errors.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
@@ -18,15 +21,15 @@ const NO_IMAGE = ['IMAGE_MISSING', 'UNKNOWN_VERSION', 'TOOL_MISSING', 'IMAGE_PRE
 /** A failed build may take minutes, and the runs of one command should test one version, so each failure is remembered. */
 const unavailable = new Map<string, string>()
 
-/** Lists the versions to try, best first. The list is empty if the user has chosen, or if the system has only its default. */
+/** Lists the versions to try, best first. The list is empty if the user has chosen, or if no file states a version. */
 export function versionsToTry(system: System, options: ConfigOptions, chosen?: unknown): readonly string[] {
   if ((options.version ?? options.image ?? chosen) !== undefined || system.runtime === 'sim') return []
   const stated = statedBy(system, options).version?.value
   // A tag such as 4.0 stands for any release of its series.
   const tag = system.configuration?.hasSeriesTags ? stated : stated?.replace(/^\d+\.\d+$/, '$&.0')
   const first = system.versions.find((each) => each.startsWith(`${stated}.`)) ?? tag
-  const all = [first, system.versions[0], system.fallbackVersion].flatMap((each) => each ?? [])
-  return all.length > 1 ? all.filter((each, i) => each !== all[i - 1]) : []
+  const [usual] = system.versions
+  return first === undefined || usual === undefined ? [] : [...new Set([first, usual])]
 }
 
 /** Prepares a test on the first of the versions that accepts its options. If none does, it throws the first one's error. */

@@ -1,9 +1,8 @@
-import { declaredBy } from '../contracts/declared-by.ts'
 import type { System } from '../contracts/system.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { Schedule } from '../core/results/record.ts'
-import { type Risk, risksIn } from '../core/results/risks.ts'
+import type { Risk } from '../core/results/risks.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { SERVICE_STEPS } from '../core/service.ts'
 import { attachedSystem, commandWithoutSecrets, withoutSecrets } from '../plugins/attached-system.ts'
@@ -121,7 +120,7 @@ export async function loadRunPreparer(
   }
   const versions = versionsToTry(found.system, options, running)
   const prepare = (seed: number, refusals?: Refusals) =>
-    onExpectedVersion(onFittingVersion(versions, (choice) => prepareWith({ ...options, ...choice }, seed, refusals)))
+    onFittingVersion(versions, (choice) => prepareWith({ ...options, ...choice }, seed, refusals))
   return {
     system: found.system,
     code: [...plugins, ...faults.code, ...faults.planFiles],
@@ -134,15 +133,6 @@ export async function loadRunPreparer(
     prepareOffline: (seed) => prepare(seed),
     prepare: async (seed, observer = {}) => prepare(seed, isAll ? await tryForAll(found.system, observer) : undefined),
   }
-}
-
-/** A run that expects a violation, with ordeal's own clients and no risky setting, was written for a bug of the former default version. */
-function onExpectedVersion(run: PreparedRun): PreparedRun {
-  const { expect, app, producers, configuration } = run.scenario
-  const statesVersion = configuration?.safety?.some(({ name }) => name === 'version')
-  if (run.fallback === undefined || expect?.verdict !== 'invalid' || app || producers || statesVersion) return run
-  if (risksIn(declaredBy(run, run.scenario)).length > 0) return run
-  return run.fallback.prepare('the test expects a violation without a risky setting, and names no --version') ?? run
 }
 
 export function prepareRun(

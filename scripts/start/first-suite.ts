@@ -4,7 +4,7 @@ import type { CellResult, SuiteResult } from '../../harness/core/results/suite-r
 import type { CellDefinition, SuiteDefinition } from '../../harness/suite/definition.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { table } from '../../reports/text/table.ts'
-import { fallbackVersion } from '../../systems/rabbitmq/images.ts'
+import { PACKAGED_RABBITMQ } from '../../systems/rabbitmq/images.ts'
 
 /** The reasons why this machine cannot run everything. */
 export type Missing = { readonly [what in 'engine' | 'clockSkew' | 'fixedRabbitmq' | 'newestEtcd']?: string }
@@ -49,12 +49,12 @@ function underFaults(system: string, label: string, hasClockSkew: boolean, fault
   return { cell: { name, system, nemesis, time: '20s', rate: 200, seeds: [FAULTS_SEED] }, passed: 'valid' }
 }
 
-/** Kills can trigger a known bug in the version that RabbitMQ falls back to, so its leader is paused instead. */
+/** Kills can trigger a known bug in Debian's RabbitMQ, so its leader is paused instead. */
 function rabbitmq({ clockSkew, fixedRabbitmq }: Missing): Step {
   const isFixed = fixedRabbitmq === undefined
   const { cell, passed } = underFaults('rabbitmq', 'RabbitMQ', clockSkew === undefined, isFixed ? 'kill' : 'pause')
   // At a higher rate, Ra takes a snapshot and deletes the entries that the checker broker-logs needs.
-  return { cell: { ...cell, rate: 50, ...(!isFixed && { version: fallbackVersion }) }, passed }
+  return { cell: { ...cell, rate: 50, ...(!isFixed && { version: PACKAGED_RABBITMQ }) }, passed }
 }
 
 function guarantees(system: string, label: string): readonly Step[] {
@@ -84,7 +84,7 @@ function stepsFor(missing: Missing): readonly Step[] {
 export function testedSystems({ newestEtcd, fixedRabbitmq }: Missing): readonly Tested[] {
   return [
     { system: 'etcd', ...(newestEtcd !== undefined && { version: PACKAGED_ETCD }) },
-    { system: 'rabbitmq', ...(fixedRabbitmq !== undefined && { version: fallbackVersion }) },
+    { system: 'rabbitmq', ...(fixedRabbitmq !== undefined && { version: PACKAGED_RABBITMQ }) },
     { system: 'kafka' },
   ]
 }
@@ -109,7 +109,7 @@ export function closingText({ cells }: SuiteResult, missing: Missing, page: stri
     missing.clockSkew && `Clock skew was left out: ${missing.clockSkew}`,
     missing.newestEtcd && `etcd is Debian's ${PACKAGED_ETCD}, because no newer one was pulled: ${missing.newestEtcd}`,
     missing.fixedRabbitmq &&
-      `Kills of RabbitMQ were left out, because ${fallbackVersion} has a known bug and the default version is not available: ${missing.fixedRabbitmq}`,
+      `Kills of RabbitMQ were left out, because ${PACKAGED_RABBITMQ} has a known bug and the default version is not available: ${missing.fixedRabbitmq}`,
     table(rows).trimEnd(),
     `report  ${page}`,
   ]

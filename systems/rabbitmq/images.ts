@@ -8,8 +8,8 @@ function recipe(version: string, folder: string, base = DEBIAN_BASE): ImageRecip
 }
 
 /** Debian's version has a known loss, but it needs neither a registry nor a build tool. */
-export const fallbackVersion = '4.0.5'
-const STABLE = recipe(fallbackVersion, 'debian')
+export const PACKAGED_RABBITMQ = '4.0.5'
+const STABLE = recipe(PACKAGED_RABBITMQ, 'debian')
 
 /** An upgrade from Debian stable's version to unstable's must pass through 4.2, which comes from conda-forge. */
 const RECIPES: readonly ImageRecipe[] = [

@@ -10,7 +10,7 @@ import { RELEASE_OBJECT } from '../../harness/core/topology.ts'
 import { OBJECT_FUNCTIONS } from '../topology.ts'
 import { configuration } from './configuration.ts'
 import { CLIENT_PORT, container, STORES_QUEUES_WITHIN_MS, VERSION_COMMAND } from './container.ts'
-import { fallbackVersion, image, versions } from './images.ts'
+import { image, versions } from './images.ts'
 import { isCrashOfObservation, knownBugs } from './known-bugs.ts'
 import { bindingsMayLag } from './metadata.ts'
 import { rabbitmqMoments } from './moments.ts'
@@ -56,7 +56,6 @@ export const rabbitmq: ContainerSystem = {
   sendsWindows: true,
   clientPort: CLIENT_PORT,
   versions,
-  fallbackVersion,
   moments: rabbitmqMoments,
   explore,
   image,

@@ -4,7 +4,6 @@
  */
 
 import { table } from '../../../reports/text/table.ts'
-import type { ImageRecipe } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import { imageRows, imagesNamed, type ListedImage } from '../../execute/machine/image-recipes.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
@@ -31,6 +30,7 @@ export type BuildFlags = { readonly fresh?: boolean }
  */
 export async function buildImages(names: readonly string[], { fresh = false }: BuildFlags = {}): Promise<number> {
   const images = imagesNamed(names)
+  const recipes = images.map(({ recipe }) => recipe)
   const { docker } = await connectEngine()
   await interruptible(
     async (terminal) => {
@@ -42,14 +42,13 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
         print(result)
       }
       const get = async (image: ListedImage): Promise<string> => {
-        const build = (): Promise<string> => buildImage(docker, recipeOf(image), options)
-        const wanted = { ...image, title: (image.fallback ?? image).title }
+        const build = (): Promise<string> => buildImage(docker, image.recipe, options)
         // The user has asked for the image, so `never` does not forbid its build.
-        return mayPull(imagePolicy()) ? (await getImage(docker, wanted, terminal, build)).reference : build()
+        return mayPull(imagePolicy()) ? (await getImage(docker, image, terminal, build)).reference : build()
       }
       const onRenewed = (one: Renewed): void => show(renewedText(one))
       try {
-        if (fresh) await renewImages(docker, images.map(recipeOf), { ...options, onRenewed })
+        if (fresh) await renewImages(docker, recipes, { ...options, onRenewed })
         else await getEach(images, async (image) => show(`${await get(image)}\n`), onMessage)
       } catch (error) {
         status.clear()
@@ -63,10 +62,6 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
     () => 'removing what was started',
   )
   return EXIT.valid
-}
-
-function recipeOf(image: ListedImage): ImageRecipe {
-  return (image.fallback ?? image).recipe
 }
 
 /**
@@ -85,7 +80,7 @@ async function getEach(
     } catch (error) {
       if (i === 0 || !(error instanceof EnvironmentError) || !OF_ONE_IMAGE.includes(error.code)) throw error
       errors.push(error)
-      const { name, version } = recipeOf(image)
+      const { name, version } = image.recipe
       if (images.length > 2) onMessage(`not built: ${name}:${version}: ${error.message.split('\n')[0]}`)
     }
   }

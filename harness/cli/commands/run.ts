@@ -54,10 +54,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
     return prepared
   }
-  const fromOptions =
-    paths.length === 0
-      ? [withPaceOfReplay(await prepare(await loadPreparerWithRisks(choices, trustPlugins)), choices)]
-      : []
+  const fromOptions = paths.length === 0 ? [await prepare(await loadPreparerWithRisks(choices, trustPlugins))] : []
   const tasks = fromOptions.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
@@ -131,23 +128,6 @@ async function prepareFromOptions(
   const { leftOut } = allFamilies(system, { ...scenario, refusals }, scenario.nemeses)
   if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)
   return prepared
-}
-
-/** Every replay command that ordeal prints has these options. Newer releases add `--pace`. */
-const SPELLED_OUT = ['system', 'workload', 'nemesis', 'concurrency', 'rate', 'time', 'deadline', 'seed'] as const
-
-/** Turns off adaptive fault timing for a replay command from before `--pace` existed, so that it repeats its original faults. */
-function withPaceOfReplay(prepared: PreparedRun, options: ScenarioOptions): PreparedRun {
-  const { pace: _, ...scenario } = prepared.scenario
-  const isReplay =
-    SPELLED_OUT.every((name) => options[name] !== undefined) &&
-    (options.nodes ?? scenario.roles ?? scenario.attached) !== undefined &&
-    (options.set !== undefined || Object.keys(scenario.settings).length === 0)
-  if (!isReplay || (options.pace ?? options.faultTime ?? options.quietTime) !== undefined) return prepared
-  printMessage(
-    "this looks like the replay command of an earlier release, so it gets that release's faults; for today's, add --pace adaptive",
-  )
-  return { ...prepared, scenario }
 }
 
 /** A bundle that cannot be written causes only a warning, as a report does. */

@@ -89,7 +89,7 @@ export function prepareAttempts(
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })
   }
-  return options.expect?.startsWith('invalid') ? forms.map(onVersionWithBug) : forms
+  return forms
 }
 
 /** Takes all forms of a command or test, and returns them. Throws UsageError if `--accept` applies to none. */
@@ -97,14 +97,6 @@ export function checkAccept(forms: readonly PreparedAttempt[]): readonly Prepare
   if (forms[0]?.spec.accept !== STALLED || forms.some(hasClosingReads)) return forms
   const hint = 'Leave out --accept, or choose a form from outside, such as committed-write-survives.'
   throw new UsageError('NOT_TOGETHER', '--accept has no effect, because no chosen form looks for a stall', { hint })
-}
-
-/** A test that expects the scenario of a known bug to fail was written for the former default version, if that has the bug. */
-function onVersionWithBug(form: PreparedAttempt): PreparedAttempt {
-  const bug = form.system.knownBugs?.find(({ scenario }) => scenario === form.spec.scenario)
-  if (bug === undefined || bug.isIn(form.spec.version ?? '') || form.spec.configuration) return form
-  const older = form.fallback?.prepare('the test expects a bug that it lacks, and names no --version')
-  return older && bug.isIn(older.spec.version ?? '') ? older : form
 }
 
 function testedBy(options: ScriptOptions): Omit<FormSubject, 'settings'> {

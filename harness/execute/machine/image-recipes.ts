@@ -10,19 +10,16 @@ import { imagePolicy } from '../../runtime/docker/images/image-policy.ts'
 import { imageTag } from '../../runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
 import { RUNNER, runnerImage } from '../../runtime/docker/images/runner-image.ts'
-import { missingTools } from '../../runtime/host/tools.ts'
 
 /** Every cluster in containers needs these images in addition to the image of its system. */
 const HELPERS: readonly ImageRecipe[] = [LINKS_IMAGE]
 
 const CONTAINER_SYSTEMS = SYSTEMS.filter(hasImages)
 
-/** If `recipe` needs a tool that this machine lacks, `fallback` is the version that a run would build instead. */
 export type ListedImage = {
   readonly title: string
   readonly recipe: ImageRecipe
   readonly published?: string | undefined
-  readonly fallback?: ListedImage
 }
 
 function ofVersion(system: ContainerSystem, version: string): ListedImage {
@@ -41,9 +38,7 @@ function imagesByName(names: readonly string[] = []): ReadonlyMap<string, Listed
   const images = new Map<string, ListedImage>()
   for (const system of CONTAINER_SYSTEMS) {
     for (const version of system.versions) images.set(`${system.name}:${version}`, ofVersion(system, version))
-    const usual = ofVersion(system, system.versions[0] ?? '')
-    const fallback = missingTools(usual.recipe.prepare?.tools ?? []).length > 0 && system.fallbackVersion
-    images.set(system.name, fallback ? { ...usual, fallback: ofVersion(system, fallback) } : usual)
+    images.set(system.name, ofVersion(system, system.versions[0] ?? ''))
   }
   for (const helper of [...HELPERS, DISK_IMAGE, EVENTBRIDGE_IMAGE]) images.set(helper.name, ownImage(helper))
   if (names.includes(RUNNER)) images.set(RUNNER, ownImage(runnerImage()))
