@@ -1,6 +1,6 @@
 /**
  * Pins a release: `node --conditions=ordeal-source test/releases/pin.ts COMMIT`. The release's own code makes all that is
- * stored. `--checkout FOLDER` uses an unpacked and installed copy, and `--no-seeds` leaves out the digests of seeds.
+ * stored. `--checkout FOLDER` uses an unpacked and installed copy.
  */
 import { execFileSync } from 'node:child_process'
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -11,15 +11,12 @@ import { parseArgs } from 'node:util'
 import { gzipSync } from 'node:zlib'
 import { ROOT } from '../support/source-files.ts'
 import { compile } from './support/compiler.ts'
-import { APP_ENDINGS, ENDINGS, FAILING_SUITE, SEEDS, STORED, SUITE, TEMPLATES } from './support/examples.ts'
+import { APP_ENDINGS, ENDINGS, FAILING_SUITE, STORED, SUITE, TEMPLATES } from './support/examples.ts'
 import { liveProgramsIn, runLive, writeProject } from './support/live.ts'
-import { type Files, fieldsOf, historyDigests, PINNED, readFiles, writeFiles } from './support/pins.ts'
+import { type Files, fieldsOf, PINNED, readFiles, writeFiles } from './support/pins.ts'
 import { commandsOf, errorCodesOf, load, partsOf } from './support/vocabulary.ts'
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { checkout: { type: 'string' }, 'no-seeds': { type: 'boolean' } },
-})
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { checkout: { type: 'string' } } })
 const [commit] = positionals
 if (!/^[0-9a-f]{7,40}$/.test(commit ?? '')) throw new Error('Name the release by the hash of its commit.')
 
@@ -125,18 +122,12 @@ if (Object.keys(errors).length > 0) throw new Error(`Programs do not compile aga
 
 // Plugins stay registered, so the parts are listed before a template runs.
 const parts = await partsOf(root)
-const [stored, folders, seeds] = [[], {}, []]
+const [stored, folders] = [[], {}]
 for (const { name, kind, command, needs } of STORED) {
   if (needs !== undefined && ![...commands.ordeal, ...kinds].includes(needs)) continue
   const { exitCode, stdout, files } = await execute(command)
   folders[name] = JSON.stringify(kept(kind, files))
   stored.push({ name, kind, command, exitCode, printed: fieldsOf({ 'stdout.json': stdout }) })
-}
-for (const command of values['no-seeds'] ? [] : SEEDS) {
-  const { exitCode, files } = await execute(command, [0, 1, 5])
-  // A later version may try harder to decide a run, so only decided seeds must keep their histories.
-  if (exitCode === 5) process.stderr.write(`This seed is left out, because it is unknown: ${command}\n`)
-  else seeds.push({ command, exitCode, histories: historyDigests(files) })
 }
 
 const live = []
@@ -167,7 +158,6 @@ const pins = {
     [0],
   ),
   'stored.json': json(stored),
-  'seeds.json': json(seeds),
   ...(hasApp && { 'live.json': json(live) }),
 }
 

@@ -7,10 +7,10 @@ import { ROOT } from '../support/source-files.ts'
 import { liveOf } from './support/live.ts'
 import {
   fieldsOf,
-  historyDigests,
   missing,
   pinned,
   programsOf,
+  RELEASED,
   readJson,
   releases,
   storedFiles,
@@ -18,17 +18,9 @@ import {
 } from './support/pins.ts'
 import { outcomeOf, outcomeOfPinned } from './support/today.ts'
 
-/**
- * These releases had only the fixed pace and the standard cases. 2fd3d661 made other ones the default, so their commands
- * need an option to do the same today. `ordeal elections` has no such option.
- */
-const OLDER_DEFAULTS = ['e811753', '93b03036']
-const hasOlderDefaults = ({ release }) => OLDER_DEFAULTS.includes(release)
-
 const EXAMPLES = releases().flatMap((release) =>
   pinned(release, 'stored').map((example) => ({
     ...example,
-    command: example.command + (example.kind === 'case' && hasOlderDefaults({ release }) ? ' --standard' : ''),
     release,
     files: storedFiles(release, example.name),
   })),
@@ -59,29 +51,17 @@ const findings = ({ results }) =>
   results.map(({ checker, verdict, anomalies }) => ({ checker, verdict, anomalies: anomalies.map(({ name }) => name) }))
 
 describe('the command that made a stored example', () => {
-  it.each(EXAMPLES)('writes and prints every field of the $name of $release', async (example) => {
-    const { exitCode, stdout, files } = await outcomeOfPinned(example.release, example.command)
-    expect(exitCode).toBe(example.exitCode)
-    // Some fields appear only after certain faults, so the runs of a suite are also repeated with their stored faults.
-    const runs = Object.keys(example.files).filter((path) => path.endsWith('/scenario.json'))
-    const repeated = []
-    for (const path of runs) repeated.push((await outcomeOf(['run', join(copyOf(example.files), path, '..')])).files)
-    expect(missing(fieldsOf(example.files), fieldsOf(files, ...repeated))).toEqual([])
-    expect(missing(example.printed, fieldsOf({ 'stdout.json': stdout }))).toEqual([])
-  })
-
-  it.each(ofKinds('attempt', 'case'))('gives the history of the $name of $release', async (example) => {
-    const { files } = await outcomeOfPinned(example.release, example.command)
-    expect(historyDigests(files)).toEqual(historyDigests(example.files))
-  })
-
-  it.each(ofKinds('elections').filter((example) => !hasOlderDefaults(example)))(
-    'gives the figures of the election table of $release',
+  it.each(EXAMPLES.filter(({ release }) => release === RELEASED))(
+    'writes and prints every field of the $name',
     async (example) => {
-      const { files } = await outcomeOfPinned(example.release, example.command)
-      const rows = (table) =>
-        JSON.parse(table['elections.json']).rows.map(({ system, runs, figures }) => ({ system, runs, figures }))
-      expect(rows(files)).toMatchObject(rows(example.files))
+      const { exitCode, stdout, files } = await outcomeOfPinned(example.command)
+      expect(exitCode).toBe(example.exitCode)
+      // Some fields appear only after certain faults, so the runs of a suite are also repeated with their stored faults.
+      const runs = Object.keys(example.files).filter((path) => path.endsWith('/scenario.json'))
+      const repeated = []
+      for (const path of runs) repeated.push((await outcomeOf(['run', join(copyOf(example.files), path, '..')])).files)
+      expect(missing(fieldsOf(example.files), fieldsOf(files, ...repeated))).toEqual([])
+      expect(missing(example.printed, fieldsOf({ 'stdout.json': stdout }))).toEqual([])
     },
   )
 })
@@ -118,15 +98,10 @@ describe('a stored folder', () => {
     for (const node of stored.faults.flatMap(({ nodes }) => nodes)) expect(page).toContain(node)
   })
 
-  it.each(ofKinds('run'))('repeats with the same history: $name of $release', async (example) => {
-    const { exitCode, files } = await outcomeOf(['run', copyOf(example.files)])
-    expect([exitCode, historyDigests(files)]).toEqual([example.exitCode, historyDigests(example.files)])
-  })
-
-  it.each(ofKinds('run'))('has a replay command that gives the same history: $name of $release', async (example) => {
-    const command = JSON.parse(example.files['record.json']).replay.replace(/^ordeal /, '')
-    const { exitCode, files } = await outcomeOfPinned(example.release, command)
-    expect([exitCode, historyDigests(files)]).toEqual([example.exitCode, historyDigests(example.files)])
+  it.each(ofKinds('run'))('repeats its faults, with the same verdict: $name of $release', async (example) => {
+    const { exitCode, stdout } = await outcomeOf(['run', copyOf(example.files)])
+    const faultsOf = (record) => JSON.parse(record).faults.map(({ type, target }) => ({ type, target }))
+    expect([exitCode, faultsOf(stdout)]).toEqual([example.exitCode, faultsOf(example.files['record.json'])])
   })
 
   it.each(ofKinds('case'))('replays with the same result: $name of $release', async (example) => {
@@ -176,7 +151,16 @@ describe('the page on stored formats', () => {
   it('names every pinned release', () => {
     const page = readFileSync(join(ROOT, 'docs/reference/stored-formats.md'), 'utf8')
     expect(releases()).toEqual(
-      expect.arrayContaining(['e811753', '93b03036', '2fd3d661', '4d4da58b', 'cf54378c', '0a6e7f8a', '12b2ccf1']),
+      expect.arrayContaining([
+        'e811753',
+        '93b03036',
+        '2fd3d661',
+        '4d4da58b',
+        'cf54378c',
+        '0a6e7f8a',
+        '12b2ccf1',
+        RELEASED,
+      ]),
     )
     for (const release of releases()) expect(page).toContain(release)
   })

@@ -9,7 +9,7 @@ import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { etcd as etcdSystem } from '../../../systems/etcd/system.ts'
-import { PINNED } from '../../releases/support/pins.ts'
+import { PINNED, RELEASED } from '../../releases/support/pins.ts'
 import { COMPOSE, withCompose } from '../../support/compose-program.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -28,9 +28,9 @@ function runModule(input, variables = {}) {
   return spawnSync(process.execPath, ['--conditions=ordeal-source', '--input-type=module'], options)
 }
 
-/** Returns a test from the guide of 0.5.0 with these replacements, ready to run under node:test. */
+/** Returns a test from the guide of the last release with these replacements, ready to run under node:test. */
 function releasedExample(system, edits) {
-  let text = readFileSync(`${PINNED}/cf54378c/cluster-tests/${system}.test.js.txt`, 'utf8')
+  let text = readFileSync(`${PINNED}/${RELEASED}/cluster-tests/${system}.test.js.txt`, 'utf8')
   const all = { "'vitest'": "'node:test'", 'signal: t.signal': `$&, out: '${temporaryFolder()}'`, ...edits }
   for (const [from, to] of Object.entries(all)) {
     expect(text).toContain(from)

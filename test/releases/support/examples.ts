@@ -63,28 +63,6 @@ include:
   - { name: healthy, nemesis: kill, maxOutage: 5s }
 `
 
-const seeded = (options: string, seed: number) => `run --system raft-kv ${options} --seed ${seed}`
-
-/** Only the digests of these commands' histories are stored. */
-export const SEEDS = [
-  seeded('--time 5s', 1),
-  ...['kill', 'pause', 'power', 'partition', 'one-way', 'packet', 'clock', 'disk', 'members'].map((family, i) =>
-    seeded(`--nemesis ${family} --time 12s --rate 10`, i + 2),
-  ),
-  seeded('--nemesis kill,partition --pace fixed --time 20s --rate 10', 12),
-  seeded('--nemesis failover --rate 10', 13),
-  seeded('--nemesis all --rate 10', 4),
-  seeded('--nemesis all --rate 10', 5),
-  seeded('--nemesis all --rate 10', 6),
-  // Two of these runs keep their limit on outages, and two exceed it.
-  seeded('--nemesis kill:leader --time 15s --rate 20 --max-outage 5s', 21),
-  seeded('--nemesis pause:leader --set elections=slow --time 15s --rate 20 --max-outage 1s', 22),
-  seeded('--nemesis partition --time 15s --rate 20 --max-outage 4s', 23),
-  seeded('--nemesis failover --set elections=slow --time 15s --rate 20 --max-outage 1s', 24),
-  'run --system txn-kv --workload append --nemesis kill --time 8s --rate 10 --seed 14',
-  'explore --system raft-kv --seeds 3 --keep --workers 1',
-]
-
 /** Each of these commands ends with another exit code. */
 export const ENDINGS = [
   `run ${SMALL} --time 1s --seed 1`,

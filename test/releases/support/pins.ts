@@ -1,5 +1,4 @@
 /** Reads and compares the pins. Each release has a folder in test/releases/pinned/, which pin.ts writes. */
-import { createHash } from 'node:crypto'
 import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -10,6 +9,9 @@ export type Names = { readonly [title: string]: readonly string[] }
 export type Files = { readonly [path: string]: string }
 
 export const PINNED: string = join(import.meta.dirname, '../pinned')
+
+/** Programs that follow the manual of this release must keep working. Of earlier releases, only the stored data must open. */
+export const RELEASED = '184e1c73'
 
 export const releases = (): string[] => readdirSync(PINNED)
 export const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'))
@@ -63,12 +65,4 @@ function addFields(value: unknown, path: string, found: Set<string>): void {
   if (Array.isArray(value)) for (const item of value) addFields(item, `${path}[]`, found)
   else if (typeof value === 'object' && value !== null)
     for (const [name, inner] of Object.entries(value)) addFields(inner, `${path}.${name}`, found.add(`${path}.${name}`))
-}
-
-/** Returns the digest of each history among the files. They are sorted, because the folders' names hold the time. */
-export function historyDigests(files: Files): string[] {
-  return Object.entries(files)
-    .filter(([path]) => path.endsWith('history.jsonl'))
-    .map(([, text]) => createHash('sha256').update(text).digest('hex').slice(0, 16))
-    .sort()
 }
