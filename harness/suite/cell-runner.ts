@@ -136,7 +136,7 @@ export async function runAsCell(
 
 async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell['options']): Promise<CellRunner> {
   const { names, options: named } = await loadNamedScripts([scenario], asTyped(typed))
-  const options = { ...(await withProject(named)), ...(expect && { expect }) }
+  const options = await withProject(named)
   const expected = expect === undefined ? undefined : expectationOf(expect)
   const [first, ...others] = checkAccept(prepareAttempts(names, options, 0))
   invariant(first !== undefined, 'a scenario has a form')

@@ -38,7 +38,7 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
       const expected = expectationOf(expect ?? 'valid')
       const typed = { ...asTyped(callOptions(others)), ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const all = { ...(await withProject(named)), ...(expect && { expect }) }
+      const all = await withProject(named)
       const prepared = checkAccept(prepareAttempts(names, all, SEED, observerOfTest(signal).onMessage))
       for (const { system } of prepared) await skipWithoutEngine(system, skip)
       const run = async (observer: Observer): Promise<readonly FormAttempts[]> => {
