@@ -42,7 +42,7 @@ export function compose(
 
 /**
  * Limits the search steps per op when checking during a run: each unknown outcome can double the work, which blocks clients, faults and
- * signal handlers. Simulations are exempt, since their clock pauses meanwhile and a seed must keep stopping at the same op.
+ * signal handlers. Simulations are exempt, since their clock pauses meanwhile and a seed must always stop at the same op.
  */
 const REAL_STEPS_PER_OP = 3_000
 

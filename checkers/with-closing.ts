@@ -1,5 +1,5 @@
-/** Judges a run that has an appendix both with and without it, so that neither hides a violation. */
-import { type Budget, type Checker, type RunFacts, WHITE_BOX_CHECKERS } from '../harness/contracts/checker.ts'
+/** Judges a run's history, and then each turn of its epilogue, in which another node leads. */
+import { type Budget, type RunFacts, WHITE_BOX_CHECKERS } from '../harness/contracts/checker.ts'
 import { beforeClosing, beforeEpilogue } from '../harness/core/history/before-closing.ts'
 import type { History } from '../harness/core/history/history.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
@@ -10,7 +10,7 @@ import { foundInTurn, turnsThatDiffer, withAllTurns } from './leader-turns.ts'
 import { brokerLogs } from './raft/brokers/broker-logs.ts'
 import { finalPhaseStart, stats } from './stats.ts'
 
-/** Works like `compose`, and also takes a history that has the closing phase or the epilogue as an appendix. */
+/** Works like `compose`, and also takes a history that has an appendix. */
 export function composeWithClosing(
   names: readonly string[],
   whole: History,
@@ -21,15 +21,18 @@ export function composeWithClosing(
   const before = beforeClosing(whole)
   if (before === whole) return runCheckers(checkers, whole, run, budget)
   const closed = beforeEpilogue(whole)
+  // In a stored run whose closing phase is an appendix, that phase can be judged only if final reads follow it.
+  const wasReadAgain = (finalPhaseStart(closed) ?? 0) > before.length
   const turns = turnsThatDiffer(whole, run)
   const results = checkers.map((checker) => {
     // The nodes' logs have the writes of the appendix too.
     if ([...WHITE_BOX_CHECKERS, brokerLogs.name].includes(checker.name)) return runGuarded(checker, whole, run, budget)
     if (checker.comparesReplicas) return runGuarded(checker, withAllTurns(whole), run, budget)
+    // A user's checker may rely on a history having only one final phase.
     let result =
-      closed.length === before.length
+      closed.length === before.length || (wasReadAgain && BUILT_IN_CHECKERS.includes(checker))
         ? runGuarded(checker, closed, run, budget)
-        : checkBoth(checker, before, closed, run, budget)
+        : runGuarded(checker, before, { ...run, hasClosingPhase: undefined }, budget)
     // The cuts of the turns are no outages, and need not be survived by every operation.
     if (!BUILT_IN_CHECKERS.includes(checker) || checker === stats || checker === availability) return result
     for (const turn of turns) {
@@ -42,19 +45,7 @@ export function composeWithClosing(
   return unknownIfOnlyStats(results)
 }
 
-/** Judges the history `before` the closing phase, and the one that is `closed` by it. */
-function checkBoth(checker: Checker, before: History, closed: History, run: RunFacts, budget: Budget): CheckResult {
-  const checkBefore = () => runGuarded(checker, before, { ...run, hasClosingPhase: undefined }, budget)
-  const wasReadAgain = (finalPhaseStart(closed) ?? 0) > before.length
-  // A user's checker may rely on a history having only one final phase.
-  if (!wasReadAgain || !BUILT_IN_CHECKERS.includes(checker)) return checkBefore()
-  const late = runGuarded(checker, closed, run, budget)
-  if (late.verdict === 'valid' && checker.isPrefixClosed && !late.allowed?.length) return late
-  const early = checkBefore()
-  return saysMore(late, early) ? late : early
-}
-
-/** A result keeps the figures and the witness that its seed has always had, unless the appendix changes what is known. */
+/** A result keeps its figures and its witness, unless a turn changes what is known. */
 function saysMore(late: CheckResult, early: CheckResult): boolean {
   if (early.verdict !== 'invalid') return late.verdict !== early.verdict
   const namesIn = ({ anomalies }: CheckResult) => new Set(anomalies.map(({ name }) => name))

@@ -23,9 +23,6 @@ export const WALL_CLOCK_FAULTS = faultsOf('wall-clock')
 /** The faults that a crash-recovery quorum system is designed for: nodes are dead, frozen or slow, and links are cut or bad. */
 export const QUORUM_FAULTS = faultsOf('crash', 'partition', 'bad-links', 'clients', 'slow-node')
 
-/** Simulated systems leave out two names that a user's family may have, which `--nemesis all` would then add to a known seed. */
-export const SIM_QUORUM_FAULTS = QUORUM_FAULTS.filter((type) => type !== 'lost-reply' && type !== 'client-lag')
-
 /** The faults under which a disk no longer holds what it confirmed as synced. */
 export const DAMAGE_FAULTS: readonly string[] = ['lying-disk', 'bit-flip']
 

@@ -22,7 +22,6 @@ export const isolation: Checker = {
   name: 'isolation',
   summary: 'transactions keep the isolation level that the system promises',
   anomalies: ANOMALIES,
-  isPrefixClosed: true,
   applies: ({ schema }) => TRANSACTION in schema || 'the workload has no transactions',
   check(history, run, budget): CheckResult {
     const level = run.isolation ?? 'serializable'

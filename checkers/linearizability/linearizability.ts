@@ -48,7 +48,6 @@ export const linearizability: Checker = {
   name: NAME,
   summary: 'every operation takes effect at one moment between its invocation and its completion',
   anomalies: LINEARIZABILITY_ANOMALIES,
-  isPrefixClosed: true,
   applies: ({ model }) => model !== undefined || 'the run names no model',
   watch: watchLinearizability,
   findHidden,

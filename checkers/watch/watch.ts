@@ -35,7 +35,6 @@ export const watchChecker: Checker = {
   summary:
     'a watch gets every event from its start, once, in order and in whole transactions, with true progress and previous values',
   anomalies: WATCH_ANOMALIES,
-  isPrefixClosed: true,
   applies: ({ schema }) => (schema[WATCH_STREAM] === undefined ? 'the workload has no watches' : true),
   twin: recheck,
   check(history, { schema }) {

@@ -140,8 +140,6 @@ export type Checker = {
   readonly summary: string
   /** Every anomaly that `check` may report. Reports, `ordeal list checkers`, the docs and `checkerLaws` read this. */
   readonly anomalies?: DeclaredAnomalies
-  /** If set, every prefix of a valid history is valid too, which spares a simulated run a second check. */
-  readonly isPrefixClosed?: true
   /** If set, the answers name their replicas, and the checker gets the reads of all leader turns at once, so that it can compare them. */
   readonly comparesReplicas?: true
   /** Returns true if the checker can check such a run, and otherwise the reason why it cannot. */

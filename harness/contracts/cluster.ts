@@ -205,8 +205,6 @@ export interface SimCluster {
    * pending. The method is absent if ordeal cannot read the system's log.
    */
   raftEvidence?(atRest: boolean): RaftEvidence
-  /** Tells the nodes that the closing phase has begun. */
-  beginClosing?(): void
   /** Returns how often each coverage mark was hit. */
   marks(): ReadonlyMap<string, number>
   /** Returns a 64-bit hash of all events so far, as 16 hexadecimal digits. Identical runs have the same hash. */

@@ -84,7 +84,7 @@ export type FaultFamily = {
   readonly isInstant?: true
   /**
    * Set this if the fault makes a node unresponsive. Random faults of this type then prefer the leader, and last until another node leads.
-   * Real clusters wait for that failover even without the flag. The simulator does not, so that known seeds keep their histories.
+   * Without the flag, a fault that happens to silence the leader also waits for that failover.
    */
   readonly awaitsFailover?: true
   /** If set, the history lists the targeted nodes, not those acted on. A bridge partition targets one node but cuts others' links. */

@@ -161,7 +161,6 @@ export type ClusterAbilities = {
   /** The functions of the client. They are absent if the system does not declare them. */
   readonly functions?: readonly string[]
   readonly canDelay: boolean
-  readonly isSimulated?: boolean
   readonly reportsStatus?: true
   /** This is set if the user has declared that reads may be stale. */
   readonly hasWeakReads?: true

@@ -90,8 +90,6 @@ export type SimNodeContext = {
   readonly random: Random
   /** The number of times that this node has started, which is 1 in its first life. */
   readonly life: number
-  /** True in a run's closing phase, when nothing can change the seed's history any more. */
-  readonly isClosing?: boolean
 }
 
 /** Exposes the internals of a simulated Raft system, for message rules, traces, invariant monitors and log evidence. */

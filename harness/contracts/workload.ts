@@ -40,15 +40,15 @@ export type WorkloadContext = {
   readonly settings?: Settings
   /** Returns whether this worker's node refuses writes. By default no node does. */
   readonly onlyReads?: (worker: number) => boolean
-  /** Counts the fault starts and ends so far. The simulator omits it, so that existing seeds keep producing the same histories. */
+  /** Counts the fault starts and ends so far. It is absent for the cases of a campaign, and for a scenario's background load. */
   readonly faultChanges?: () => number
   /** Returns the time at which a fault last began or ended, or -Infinity if none has. */
   readonly lastFaultNs?: () => number
-  /** How long the final reads may wait for a late replica. It is absent for the reads that a simulated seed's history has always had. */
+  /** How long the final reads may wait for a late replica. It is absent where no closing phase comes before them. */
   readonly patienceNs?: number
   /** The isolation level at which transactions will be checked. The default is serializable. */
   readonly isolation?: string | undefined
-  /** How many workers need to make the final reads. A second final phase needs only one for each node. */
+  /** How many workers need to make the final reads. By default all do. */
   readonly readers?: number
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
@@ -135,8 +135,8 @@ export type Workload = {
    */
   finalGenerator(context: WorkloadContext): Generator
   /**
-   * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its final phase can
-   * run twice, so that the checkers can also judge the answers of the closing phase.
+   * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its final reads can
+   * run twice, so that they can also come before the workload overwrites anything.
    */
   readonly closing?: WorkloadClosing
   /**

@@ -53,7 +53,7 @@ import { sayOnce } from './known-bugs.ts'
 import { lookForLeader } from './look-for-leader.ts'
 import { type Observer, sharingOf } from './observer.ts'
 import { type ClusterNeeds, prepareCluster } from './prepare-cluster.ts'
-import { losesFinding, type Retry, retryMissed, retryWithoutRefused, retryWithProbes } from './retries.ts'
+import { type Retry, retryWithoutRefused } from './retries.ts'
 import { sparingDisk, supervised, withoutSlowEvidence } from './supervised.ts'
 import type { Simulation } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
@@ -61,30 +61,13 @@ import { ownVersions } from './version.ts'
 import { type RunProgress, trackProgress } from './waits.ts'
 
 /**
- * Executes the run in a new folder below `out`, and starts it again if it needs probes or other faults. The caller writes
+ * Executes the run in a new folder below `out`, and starts it again if the cluster refuses one of its faults. The caller writes
  * the reports, since a suite discards most runs. Rejects as `runScenario` does.
  */
 export async function executeRun(given: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   if (given.trials) return tryRisks(given, observer, (trial) => executeRun(trial, out, observer))
   requirePossible(given.scenario, given.system, given.families) // Getting the images may take minutes.
   const prepared = await onAvailableVersion(given, observer)
-  const first = await runWithEveryFault(prepared, out, observer)
-  const retry = retryWithProbes(prepared, first)
-  if (retry === undefined || observer.wantsEnd?.()) return first
-  const replace = ({ directory }: FinishedRun, next: Retry): Promise<FinishedRun> => {
-    observer.onMessage?.(`note: ${next.note}`)
-    rmSync(directory, { recursive: true, force: true })
-    return runWithEveryFault(next.prepared, out, observer)
-  }
-  const probed = await replace(first, retry)
-  if (!losesFinding(first.record, probed.record)) return probed
-  return replace(probed, {
-    prepared,
-    note: 'the run without probes found something that this one did not, so it is restored',
-  })
-}
-
-async function runWithEveryFault(prepared: PreparedRun, out: string, observer: Observer): Promise<FinishedRun> {
   let retry: Retry | undefined
   for (;;) {
     observer.signal?.throwIfAborted()
@@ -95,9 +78,7 @@ async function runWithEveryFault(prepared: PreparedRun, out: string, observer: O
     }
     const progress = trackProgress(prepared.system, { ...observer, onBegun })
     try {
-      const finished = await runOnce({ ...prepared, ...retry?.prepared }, out, progress)
-      retry = retryMissed(prepared, finished, retry)
-      if (retry === undefined || observer.wantsEnd?.()) return finished
+      return await runOnce({ ...prepared, ...retry?.prepared }, out, progress)
     } catch (error) {
       retry = retryWithoutRefused(retry?.prepared ?? prepared, error)
       if (retry === undefined) throw error

@@ -20,7 +20,6 @@ import type { LeaderLog } from './drive/leader-log.ts'
 import { effortOf, type Tried } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
-import { missedFaults } from './judge/missed-faults.ts'
 import { withNamedDamage } from './judge/missed-writes.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { faultSummaries } from './judge/summary.ts'
@@ -33,7 +32,7 @@ type Known = Pick<RunFacts, 'inside' | 'ownFamilies'> & { readonly circumstances
 
 /** What ordeal saw while it controlled the cluster. */
 export type SeenLive = Known &
-  Pick<Tried, 'families' | 'restarts' | 'plans' | 'isSimulated'> & {
+  Pick<Tried, 'families' | 'restarts' | 'plans'> & {
     readonly leaders: LeaderLog
     readonly reportsLeader: boolean
     readonly planLog?:
@@ -123,10 +122,8 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   ]
   const impossibleFaults = impossibleIn(subject, seen)
   const exits = seen.servers?.exits ?? []
-  const missed = isStopped ? [] : missedFaults({ ...seen, scenario }, ended.faults).notChecked
   const warnings = [...idleCutWarnings(ended.faults), ...[...observed, seen].flatMap(({ warnings = [] }) => warnings)]
   const notChecked = [
-    ...missed,
     ...untestedSettings(subject, readBack, ended.faults),
     ...[seen.circumstances, seen.servers, ...observed].flatMap((each) => each?.notChecked ?? []),
   ]

@@ -26,7 +26,6 @@ import type { ClosingParts } from './closing/closing.ts'
 import { type ActorParts, type Actors, createActors } from './drive/actors.ts'
 import { driveAsync } from './drive/drive-async.ts'
 import { driveSim } from './drive/drive-sim.ts'
-import type { DrawFor } from './drive/overtime.ts'
 import type { RunStatus } from './drive/progress.ts'
 import { rememberedSteps } from './drive/remembered-faults.ts'
 import { termWatchOf } from './drive/term-watch.ts'
@@ -38,7 +37,7 @@ import { missedRate } from './judge/missed-rate.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { factsFor, judgeHistory, type SeenLive } from './judge-history.ts'
 import { portsNeeded } from './ports-needed.ts'
-import { type ScheduleParts, scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
+import { scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
 import { seenByActors } from './seen-by-actors.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
@@ -115,7 +114,7 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
 type OwnCheckers = { readonly hasOwnCheckers?: true }
 
 /** The steps of a run get their cluster from the caller, so they need no way to start one. */
-type StepParts = Omit<RunParts, 'runtime'> & ScheduleParts & OwnCheckers
+type StepParts = Omit<RunParts, 'runtime'> & ActorParts & OwnCheckers
 
 /** `beganNs` is the reading of the monotonic clock at `startedAt`. */
 export type BegunRun = StepParts & {
@@ -220,9 +219,9 @@ function seenInRun(driven: DrivenRun, history: History, unsaved: readonly string
 }
 
 /** Saves the injected faults as a replayable plan. If the run followed fault plans, it returns the log of their steps. */
-function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecord['steps'] {
+function storePlan({ run, plans, overtime, early }: DrivenRun, history: History): RunRecord['steps'] {
   const { scenario, runtime, store, familyFiles = [] } = run
-  const byId = new Map(run.faultSchedule.map((planned) => [planned.id, planned]))
+  const byId = new Map((overtime?.schedule ?? run.faultSchedule).map((planned) => [planned.id, planned]))
   const scheduled = (fault: number) => (plans?.scheduled ?? byId).get(fault)
   const steps =
     plans &&
@@ -232,9 +231,11 @@ function storePlan({ run, plans, early }: DrivenRun, history: History): RunRecor
     ...(steps && { steps }),
     ...(runtime.kind === 'sim' && { scheduled }),
     timeNs: plans?.endNs,
+    overtimeEndNs: overtime?.endNs,
   }
-  const comment = planComment(scenario, runtime.kind === 'sim', early.cut !== undefined)
-  const drawn = drawnFaults({ ...run, isSimulated: runtime.kind === 'sim' })
+  const ending = early.cut !== undefined ? 'early' : overtime?.hasUsedSpare ? 'overtime' : undefined
+  const comment = planComment(scenario, runtime.kind === 'sim', ending)
+  const drawn = drawnFaults(run)
   const size = run.plans?.plans.some(({ nodes }) => nodes !== undefined) && { nodes: scenario.nodes }
   const written = { ...writtenPlan(history, scenario, exactly), ...size, ...(drawn.length > 0 && { drawn }) }
   store.writeText(PLAN_FILE, planText(written, { comment, families: familyFiles }))
@@ -293,7 +294,7 @@ export async function runInSimulator(run: BegunRun, cluster: SimCluster): Promis
  * Repeats a simulated run on a new cluster, and writes nothing. It yields from time to time, so that the caller can
  * stop.
  */
-export function repeatInSimulator(run: ScheduleParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
+export function repeatInSimulator(run: ActorParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
   const actors = createActors(withLeaders(run, cluster), cluster.nodes, scheduleOf(run), append)
   return driveSim({ ...actors, cluster, deadlineMs: run.scenario.deadlineMs })
 }
@@ -310,8 +311,7 @@ export async function runOnServers(
   const { observers, driven } = observeCluster(terms?.cluster ?? cluster, run, run.observer ?? ofClients, terms)
   for (const observer of observers) await observer.begin?.()
   const startNs = monotonicNs()
-  const drawFor: DrawFor = (scenario) => scheduleOf({ ...run, scenario, schedule: undefined })
-  const parts = { ...withLeaders(run, driven), drawFor, keptClients: ofClients }
+  const parts = { ...withLeaders(run, driven), keptClients: ofClients }
   const actors = createActors(parts, cluster.nodes, run.faultSchedule, (op) => {
     store.append(op)
     if (run.workload.retirement) cluster.followQueue?.(successorAt('k0', op.time, run.workload.retirement))

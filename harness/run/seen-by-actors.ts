@@ -27,7 +27,6 @@ export function seenByActors(
     ...(closing.warning && { warnings: [closing.warning] }),
     families: parts.families,
     plans: parts.plans,
-    isSimulated: parts.runtime.kind === 'sim',
     reportsLeader: parts.runtime.hasLeader,
     leaders: leaders.with(plans?.leaders ?? []),
     restarts: actors.servers.restarts,

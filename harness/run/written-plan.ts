@@ -17,6 +17,7 @@ import type { Scenario } from '../core/scenario.ts'
 /** Exact fault timings that the history lacks. A run that was loaded from disk has only `steps`, the log of its plan's steps. */
 export type Exactly = Pick<RunRecord, 'steps'> & {
   readonly timeNs?: number | undefined
+  readonly overtimeEndNs?: number | undefined
   /** The faults of `--nemesis log-points` that provoked a line, with their targets, such as `leader`. Other runs have none. */
   readonly provoking?: ReadonlyMap<number, NodeChoice> | undefined
   /** Looks up a fault in the schedule by its id in the history. Only simulated runs have this, since only they keep exact times. */
@@ -40,7 +41,8 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
   const isOpenEnded = scenario.untilPlansEnd === true || asksForSweep(scenario)
   const plannedNs = exactly.timeNs ?? (isOpenEnded ? wholeNs : scenario.timeMs * 1e6)
   const hadOvertime = scenario.nemeses.length > 0 && faults.some(({ planned }) => planned.time > plannedNs)
-  const timeNs = hadOvertime ? wholeNs : plannedNs
+  const { overtimeEndNs = hadOvertime ? wholeNs : plannedNs } = exactly
+  const timeNs = Math.max(plannedNs, Math.min(overtimeEndNs, wholeNs))
   const heals = new Map(exactly.steps?.flatMap(({ did, fault, beganNs }) => (did === 'heal' ? [[fault, beganNs]] : [])))
   const steps = faults.flatMap((ops): PlanStep[] => {
     const { fault } = ops.planned.value
@@ -92,11 +94,13 @@ function asExecuted(scheduled: PlannedFault, { planned, healed }: Ops, endNs: nu
 }
 
 /** Returns the comment at the top of a written plan. */
-export function planComment({ seed }: Scenario, isSimulated: boolean, isCut = false): string {
+export function planComment({ seed }: Scenario, isSimulated: boolean, ending?: 'early' | 'overtime'): string {
+  // Overtime skips faults of the schedule, while a plan numbers its faults without gaps.
+  const exception = { early: ' up to its early end', overtime: ', except for the numbers of its faults' }
   return [
     'These are the faults of one run, each at its own time. To change them, edit a copy of this file and give it to --nemesis.',
     isSimulated
-      ? `With --seed ${seed} and the other options of that run, the unchanged plan gives the same history${isCut ? ' up to its early end' : ''}.`
+      ? `With --seed ${seed} and the other options of that run, the unchanged plan gives the same history${ending ? exception[ending] : ''}.`
       : 'Another node may lead in the next cluster. To follow the role, write `leader` or `follower` in place of a name.',
   ].join('\n')
 }

@@ -3,21 +3,13 @@
  * possible target in a cluster of this size, and if the system claims to tolerate it or makes no claims at all.
  * `--beyond-promises` drops the last condition.
  */
-import { BUILT_IN_FAMILIES, FAULT_FAMILIES } from '../../nemesis/index.ts'
+import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { isPossibleTarget } from '../../nemesis/targets.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import { type Sized, testedCount } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { type FaultSite, isAdministration, lacking, toleratesMonotonicSkew } from './possible-families.ts'
-
-/** In the simulator, `all` has no other built-in families. Never add one, because that would change the history of every seed. */
-const SIMULATED: readonly string[] = [
-  ...['kill', 'pause', 'power', 'restart-storm', 'rolling-restart', 'transfer', 'members'],
-  ...['partition', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way'],
-  ...['client-cut', 'client-stall', 'packet', 'netem', 'disk', 'lying-disk', 'bit-flip'],
-  ...['clock', 'clock-jump', 'wall-jump', 'wall-drift', 'wall-strobe'],
-]
 
 export type AllFamilies = {
   readonly families: readonly FaultFamily[]
@@ -37,9 +29,6 @@ export function allFamilies(
   const reasonAgainst = (family: FaultFamily): string | undefined => {
     const [lack] = lacking(family, system, settings, refusals)
     if (lack !== undefined) return lack
-    const isBuiltIn = BUILT_IN_FAMILIES.some((each) => each === family)
-    if (system.runtime === 'sim' && isBuiltIn && !SIMULATED.includes(family.type))
-      return 'runs in the simulator only when it is named'
     // On containers, leave out faults that administer the cluster, such as membership changes. A real cluster may
     // refuse them for many seconds, so in a short run they might never be in force, which would make the verdict
     // unknown. So would a graceful stop of a server that ignores SIGTERM. Disk faults need a helper with more rights than

@@ -22,8 +22,7 @@ export function defaultFaults(system: System, run: Run, running: Running | undef
   if (isLocal(system)) return 'kill'
   if (running?.attached.servers !== undefined) return running.attached.kill === undefined ? 'none' : 'kill'
   if (testedCount(run) === 1) return 'kill,pause'
-  // `kill:all` is not added in the simulator, where it would change existing seeds.
-  if (system.runtime === 'sim' || run.timeMs < SHORTEST_WITH_RESTART_MS) return DEFAULTS.nemesis
+  if (run.timeMs < SHORTEST_WITH_RESTART_MS) return DEFAULTS.nemesis
   return survivesRestart(system, run, running) ? `${DEFAULTS.nemesis},${KILL_ALL}` : DEFAULTS.nemesis
 }
 

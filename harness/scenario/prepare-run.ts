@@ -28,8 +28,6 @@ export type PreparedRun = ResolvedScenario &
     readonly faultPlans?: readonly FaultPlan[]
     /** The random faults to execute in place of those that the seed draws. */
     readonly schedule?: Schedule
-    /** If true, the run may start over when a fault type never took effect. It is set for `--nemesis all`, but never for a replay. */
-    readonly retriesMissed?: boolean
     /** If true, a real run saves the seconds that it takes to compare the servers' final states and to list their packages. */
     readonly skipsSlowEvidence?: boolean
     /** Sentences on the faults that `all` or the defaults would have had on another engine, or in a longer run. */
@@ -111,7 +109,6 @@ export async function loadRunPreparer(
     ]
     return {
       ...run,
-      ...(isAll && { retriesMissed: true }),
       ...(leftOut.length > 0 && { leftOut }),
       ...((isAll || options.nemesis === undefined) && {
         prepareWithout: (more: Refusals) => prepareWith(chosen, seed, { ...refusals, ...more }),

@@ -5,8 +5,7 @@ import type { FormAttempts } from '../../reports/form-attempts.ts'
 import type { Case } from '../core/case.ts'
 import type { FinishedRun } from '../execute/finished-run.ts'
 import type { PreparedAttempt } from '../execute/guarantees/prepare-attempts.ts'
-import { simulateTry } from '../execute/guarantees/simulated-attempt.ts'
-import { checksOf, isFromOutside } from '../run/attempt/attempt-clients.ts'
+import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
 import { readHistoryFile } from '../run/store/reader.ts'
@@ -30,11 +29,7 @@ export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt)
   const { shown } = form
   if (shown === undefined) return form
   const facts = { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }
-  // Only a rerun has the closing reads that a simulated attempt did not store.
-  const mayBeLonger = attempted.system.runtime === 'sim' && isFromOutside(attempted)
-  const history = () =>
-    (mayBeLonger && simulateTry({ ...attempted, spec: shown.record.plan }).longerHistory) ||
-    readHistoryFile(join(shown.folder, HISTORY_FILE)).history
+  const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
   return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
 }
 

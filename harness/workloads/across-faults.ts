@@ -6,7 +6,7 @@
  * - The other keys stay, because some bugs need changes on both sides of a fault. Each is only read until a read has succeeded.
  * - All retired keys are read once more, the newest first. A bad snapshot shows only on old keys, and only once its node leads.
  *
- * After the last heal all keys are retired, in the simulator too, so that the closing phase overwrites nothing.
+ * After the last heal all keys are retired, so that the closing phase overwrites nothing.
  */
 import type { Generator, GeneratorEvent, Worker } from '../contracts/generator.ts'
 import type { WorkloadContext } from '../contracts/workload.ts'

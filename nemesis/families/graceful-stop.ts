@@ -9,6 +9,7 @@ import { CRASH } from './kill.ts'
 export const gracefulStop: BuiltInFamily = {
   ...CRASH,
   type: 'graceful-stop',
+  awaitsFailover: true,
   summary: 'asks server processes to shut down (SIGTERM) and restarts them on their data',
   sentence: '{nodes} {was} shutting down or stopped',
   needs: ['shutdown', 'process'],

@@ -19,6 +19,7 @@ export const CRASH = {
 export const kill: BuiltInFamily = {
   ...CRASH,
   type: 'kill',
+  awaitsFailover: true,
   summary: 'kills server processes (SIGKILL) and restarts them on their data',
   sentence: '{nodes} {was} killed',
   isInstant: true,

@@ -16,6 +16,7 @@ export const DIRECTION = {
 
 export const partition: BuiltInFamily = {
   type: 'partition',
+  awaitsFailover: true,
   summary: 'cuts nodes off from the others, in both directions or in one',
   sentence: 'A partition separated {nodes} from the rest',
   targets: TARGETS,

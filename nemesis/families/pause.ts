@@ -8,6 +8,7 @@ import type { BuiltInFamily } from './built-in-family.ts'
 
 export const pause: BuiltInFamily = {
   type: 'pause',
+  awaitsFailover: true,
   summary: 'pauses server processes (SIGSTOP) and resumes them later; what arrives meanwhile waits',
   group: 'crash',
   effects: ['pauses-node'],

@@ -1,6 +1,6 @@
 /**
- * Real files allow more disk faults than simulated disks do. A separate function generates the extra faults, so that
- * they do not change which faults a given seed produces in the simulator.
+ * Real files allow more disk faults than simulated disks do. A separate function generates the extra faults, which the
+ * simulator cannot inject.
  */
 import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { whySimulatorLacks } from '../../harness/core/faults/disk-faults.ts'

@@ -1,7 +1,7 @@
 /** Gives each node of a clock fault an error of its own. Clocks that are all wrong by the same amount still agree, which tests little. */
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 
-/** `spread` gives each node a different skew. schedule/clock-skew.ts sets it, as a random draw would change existing seeds' faults. */
+/** `spread` gives each node a different skew. schedule/clock-skew.ts sets it for random faults that hit several nodes. */
 export const SPREAD = {
   spread: { choices: [false, true], help: 'If true, the nodes get 1, -1/2, 1/3 and so on of the offset or rate.' },
 }

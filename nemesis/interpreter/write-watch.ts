@@ -3,7 +3,7 @@
 import { isClientOp, type Op } from '../../harness/core/history/op.ts'
 import { fieldsIn, type Json } from '../../harness/core/json.ts'
 import { outageKindOf } from '../../harness/core/outages/requests.ts'
-import { isPlainRead, SEEDED, type Steering } from '../../harness/core/outages/steering.ts'
+import { isPlainRead, type Steering } from '../../harness/core/outages/steering.ts'
 
 export class WriteWatch {
   /** The start of each process's open write. */
@@ -12,7 +12,7 @@ export class WriteWatch {
   readonly #latest = new Map<string | undefined, number>()
   readonly #steering: Steering
 
-  constructor(steering: Steering = SEEDED) {
+  constructor(steering: Steering = { functions: {} }) {
     this.#steering = steering
   }
 

@@ -11,7 +11,7 @@
  */
 import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
-import { outageKindOf } from '../../harness/core/outages/requests.ts'
+import { hasSucceeded, outageKindOf } from '../../harness/core/outages/requests.ts'
 import type { Steering } from '../../harness/core/outages/steering.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import { type DueAction, momentsOf } from './nemesis-generator.ts'
@@ -43,8 +43,8 @@ export type AdaptiveRun = {
   nodesHit(fault: number): readonly string[] | undefined
   /** Returns true if the workload has consumers, and they have handled no input that was sent after this time. */
   lacksEffectSince?(timeNs: number): boolean
-  /** A real run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
-  readonly overtime?: { wants(planned: PlannedFault, timeNs: number): boolean; finish(): void } | undefined
+  /** A run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
+  readonly overtime?: { wants(planned: PlannedFault, timeNs: number): boolean; finish(atNs: number): void } | undefined
 }
 
 type Plan = AdaptiveRun & {
@@ -82,7 +82,7 @@ export const ticks: Generator = {
   update: () => ticks,
 }
 
-function nextTick(timeNs: number): number {
+export function nextTick(timeNs: number): number {
   return (Math.floor(timeNs / TICK_NS) + 1) * TICK_NS
 }
 
@@ -99,7 +99,7 @@ class Adaptive implements Generator {
     const { position, dueNs, serving, usualNodes } = this.#state
     const moment = this.#plan.moments[position]
     if (moment === undefined) {
-      this.#plan.overtime?.finish()
+      this.#plan.overtime?.finish(timeNs)
       return { type: 'done' }
     }
     if (!free.includes('nemesis')) return { type: 'pending', next: this }
@@ -129,7 +129,7 @@ class Adaptive implements Generator {
     const { steering } = this.#plan
     const serving = type !== 'ok' || state.serving.includes(node) ? state.serving : [...state.serving, node]
     const isAwaited = state.writes !== 'succeeded' && outageKindOf(event, steering) === 'write'
-    const writes = isAwaited ? (steering.hasSucceeded(event) ? 'succeeded' : 'tried') : state.writes
+    const writes = isAwaited ? (hasSucceeded(event) ? 'succeeded' : 'tried') : state.writes
     if (serving === state.serving && writes === state.writes) return this
     const isRecovered = writes !== 'tried' && serving.length >= (state.usualNodes ?? 1)
     // A successful read counts as recovery only until a write is tried. Revoke such a recovery, so the next fault does not come too early.

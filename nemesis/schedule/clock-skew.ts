@@ -1,4 +1,4 @@
-/** Adjusts random clock faults on a real cluster so that clocks disagree, and hits the leader, whose clock drives leases and timestamps. */
+/** Adjusts random clock faults so that clocks disagree, and hits the leader, whose clock drives leases and timestamps. */
 import { parametersOf } from '../../harness/core/plan/parameters.ts'
 import type { Schedule } from '../../harness/core/results/record.ts'
 import type { ScheduleInput } from './schedule.ts'

@@ -11,9 +11,6 @@ import type { Schedule } from '../../harness/core/results/record.ts'
 import { silencesLeader } from '../silences.ts'
 import type { FaultRequest } from './schedule.ts'
 
-/** Fault types that can last until a new leader is elected. Additions would change old seeds, so new types set `awaitsFailover`. */
-const RELEASED: readonly string[] = ['kill', 'pause', 'partition', 'graceful-stop']
-
 /** A fault on the leader may last this much longer than planned. MongoDB elects after 10 s, and Patroni after 30 s. */
 const FAILOVER_WAIT_NS = 30_000_000_000
 /** A fault waits at most this long for the system to recover. A broker needs about half of that to start on a small machine. */
@@ -22,24 +19,16 @@ export const RECOVERY_WAIT_NS = 20_000_000_000
 /** The shortest run that forces failovers. A shorter one would spend all its time on one election, and no operation would succeed after it. */
 export const SHORTEST_AIMED_RUN_MS = 5_000
 
-function asksForFailovers({ type, awaitsFailover }: FaultFamily): boolean {
-  return awaitsFailover === true || RELEASED.includes(type)
-}
-
 /** Returns the family of a fault that should last until another node leads. */
 export type FailoverFamily = (fault: Fault) => FaultFamily | undefined
 
-/** On real clusters, any fault that disables the leader lasts until a failover. In the simulator only some do, to keep seeds stable. */
-export function failoverFamilies(
-  requests: readonly FaultRequest[],
-  nodeCount: number,
-  isReal: boolean,
-): FailoverFamily {
+/** Any fault that disables the leader lasts until a failover. */
+export function failoverFamilies(requests: readonly FaultRequest[], nodeCount: number): FailoverFamily {
   const nodes = nodeNames(nodeCount)
   return (fault) => {
     const family = requests.find((request) => request.family.type === fault.type)?.family
     if (family === undefined || fault.target !== 'leader') return undefined
-    const waits = asksForFailovers(family) || (isReal && silencesLeader(family, fault, nodes[0] as string, nodes))
+    const waits = family.awaitsFailover || silencesLeader(family, fault, nodes[0] as string, nodes)
     return waits ? family : undefined
   }
 }
@@ -51,7 +40,7 @@ export function mayAimAtLeader(
   requests: readonly FaultRequest[],
 ): boolean {
   const isOpen = requests.some((request) => request.family === family && request.target === undefined)
-  return asksForFailovers(family) && targets.includes('leader') && (isOpen || targets.length === 1)
+  return family.awaitsFailover === true && targets.includes('leader') && (isOpen || targets.length === 1)
 }
 
 /**

@@ -26,8 +26,6 @@ export type LeaderFacts = {
   readonly hasLeader: boolean
   /** True if another node takes over when the leader fails. */
   readonly failsOver?: boolean
-  /** True unless the system is simulated. */
-  readonly isReal?: boolean
   /** True if the workload tests an election. */
   readonly isElection?: boolean
   /** How long a fault must last for the system's leases to expire (see long-faults.ts). */
@@ -41,7 +39,7 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
   const tested = testedCount(scenario)
   const nodes = requests.some(({ family }) => tested < (family.minNodes ?? 1)) ? scenario.nodes : tested
   const roles = scenario.roles?.filter(({ kind }) => kind !== 'bystander')
-  const { hasLeader, failsOver = false, isReal = false, isElection = false, faultMs } = leader
+  const { hasLeader, failsOver = false, isElection = false, faultMs } = leader
   const awaitsFailovers = pace === 'adaptive' && failsOver
   const plan = {
     random: Random.stream(seed, 'schedule'),
@@ -52,9 +50,9 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
     aimsAtFailovers: awaitsFailovers && timeMs >= SHORTEST_AIMED_RUN_MS,
   }
   // Only a cluster that tolerates two failures has a living node to spare beside a dead one. Each role needs its own majority.
-  const keepsKillsApart = isReal && (largestMinority(nodes) < 2 || roleNames(roles).length > 1)
+  const keepsKillsApart = largestMinority(nodes) < 2 || roleNames(roles).length > 1
   // A fault tests an election only if it outlasts a lease. Without a known leader, it cannot wait for that to happen.
-  const prefersLongFaults = isReal && isElection && !hasLeader && faultTime === undefined
+  const prefersLongFaults = isElection && !hasLeader && faultTime === undefined
   const drawn =
     faultMs !== undefined
       ? planLongFaults(plan, faultMs * 1e6)
@@ -63,10 +61,9 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
         : planRotation({ ...plan, intensity, isLimited: beyondPromises !== true, keepsKillsApart, prefersLongFaults })
   const isShort = awaitsFailovers && !plan.aimsAtFailovers
   const begun = isShort ? withFollowerFirst(drawn, requests, plan.random.stream('follower')) : drawn
-  const familyOf = failoverFamilies(requests, nodes, isReal)
+  const familyOf = failoverFamilies(requests, nodes)
   const schedule = withRoles(awaitsFailovers ? withFirstCutBothWays(begun, familyOf) : begun, requests)
-  // Add whole-cluster faults and per-node clock skews only on real clusters, so that stored simulator seeds keep their faults.
-  return withWaits(isReal ? withClocksApart(withTurnsOfAll(schedule, plan), plan) : schedule, {
+  return withWaits(withClocksApart(withTurnsOfAll(schedule, plan), plan), {
     forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined ? familyOf : undefined,
     forRecovery: pace === 'adaptive' && quietTime === undefined,
   })

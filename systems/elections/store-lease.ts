@@ -4,7 +4,7 @@
  * by its own clock, as Kubernetes' client-go does. Clocks may therefore have any offset, but they must run at the same
  * rate.
  */
-import { SIM_QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
+import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { type Algorithm, answerCommit, type ElectionTurn, HEARTBEAT_US, rankOf, sender, setTimer } from './algorithm.ts'
 
 /** The lease term equals the mean election timeout of the other algorithms. */
@@ -45,7 +45,7 @@ export const storeLease: Algorithm<State, Message, Rules> = {
     token: 'token',
     hasUniqueTokens: true,
     guardsCommits: true,
-    exclusiveUnder: [...SIM_QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk'],
+    exclusiveUnder: [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk'],
   },
   reasons: {
     tokens: 'one server grants all leases; here it also numbers them',

@@ -3,13 +3,13 @@
 import { explained } from '../../harness/contracts/options.ts'
 import type { SimSystem } from '../../harness/contracts/sim-system.ts'
 import type { OutcomeRow, PromiseRow } from '../../harness/contracts/system-facts.ts'
-import { SIM_QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
+import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import type { Algorithm } from './algorithm.ts'
 import { type ElectionNode, newNode, stepNode } from './node.ts'
 
 /** The time within which a leader must be elected after the last heal. It is five times the longest timeout. */
 const ELECTS_WITHIN_MS = 10_000
-const FAULTS = [...SIM_QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk', 'clock', 'clock-jump']
+const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk', 'clock', 'clock-jump']
 
 const OUTCOMES: readonly OutcomeRow[] = [
   { error: 'refused', completion: 'fail', source: 'the node was not running when the request arrived' },

@@ -1,10 +1,10 @@
 /** Lists the guarantees of txn-kv. The citations explain how the isolation levels relate to one another. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
-import { SIM_QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
+import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { LEVELS } from './rules.ts'
 
 /** The guarantees hold under these faults. A fault of the primary makes the store unavailable, but loses no commit. */
-const FAULTS = [...SIM_QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk', 'clock', 'clock-jump']
+const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk', 'clock', 'clock-jump']
 const MODELS = 'jepsen.io/consistency, "Consistency Models"'
 
 function promised(level: keyof typeof LEVELS, citation: string): PromiseRow {

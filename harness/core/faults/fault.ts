@@ -17,7 +17,7 @@ export type FaultPhase = 'planned' | 'applied' | 'verified' | 'impugned' | 'heal
 
 /**
  * The nodes that a fault can hit: one at random, a random minority or majority, the current leader, or all. Each fault
- * family lists the targets that it supports. Adding a target here would change the random draws of every seed.
+ * family lists the targets that it supports.
  */
 export const TARGETS = ['one', 'minority', 'majority', 'leader', 'all'] as const
 

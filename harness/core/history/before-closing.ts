@@ -1,6 +1,6 @@
 /**
- * Two phases follow the history as an appendix. In a simulated run, and with a user's workload, one is the closing phase, which has final
- * reads of its own. The other is the epilogue, in which each node leads in turn, and old keys are written again.
+ * The epilogue, in which each node leads in turn and old keys are written again, follows the history as an appendix. In some runs that
+ * releases up to 0.8.0 stored, the appendix begins with the closing phase, which may have final reads of its own.
  */
 import type { CheckResult } from '../verdict.ts'
 import { computedList } from './computed-list.ts'

@@ -93,7 +93,7 @@ export type PhaseOp = {
  * - `liveness` (campaigns only): a majority is healed and must serve its clients while all other nodes are cut off.
  * - `recovery`: all faults are healed, and the workload resumes until the system serves it as at first.
  * - `final`: the clients make their final reads.
- * - `closing` (closing.jsonl only): the workload resumes here instead, and a second final phase may follow.
+ * - `closing` (closing.jsonl of releases up to 0.8.0): the workload resumes here instead, and a second final phase may follow.
  * - `epilogue` (closing.jsonl only): each node leads in turn, with final reads of its own, and then old keys are written again.
  */
 export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final' | 'closing' | 'epilogue'

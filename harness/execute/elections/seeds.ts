@@ -62,7 +62,7 @@ export function mixedScenario(system: string, seed: number, defect?: string): Sc
       set,
       intensity: 'harsh',
       beyondPromises: true,
-      // Published tables of results cite seeds, so use fixed timing to keep each seed's faults the same.
+      // The faults may leave no majority, so a wait for a failover could use up the run.
       pace: 'fixed',
       time: '20s',
       rate: '50',

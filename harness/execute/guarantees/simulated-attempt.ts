@@ -17,13 +17,7 @@ import { loadPlugins, systemsOf } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/signature.ts'
 import { hasClosingReads } from '../../run/attempt/attempt-clients.ts'
 import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/attempt/judge-attempt.ts'
-import {
-  hasResult,
-  runSimulatedAttempt,
-  type SimulatedAttempt,
-  type SimulatedAttemptParts,
-  storeAttempt,
-} from '../../run/attempt/simulated-attempt.ts'
+import { runSimulatedAttempt, storeAttempt } from '../../run/attempt/simulated-attempt.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { startSimCluster, startWithLeader } from '../../simulator/runtime/cluster.ts'
 import type { SimObserver } from '../../simulator/runtime/observer.ts'
@@ -129,24 +123,11 @@ export function simulateAndKeep(
   return { record, folder: displayPath(store.directory) }
 }
 
-/** A seed keeps the history that it had in earlier releases. So the writes that probe for a stall stay only if they change the result. */
 export function simulateTry(
   prepared: PreparedAttempt,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
-): SimulatedAttempt {
-  const probed = simulateOnce(prepared, { startedAt, versions })
-  if (!probed.hasNewProbes) return probed
-  const result = judgeAttempt(probed)
-  if (result.verdict !== 'invalid' && probed.details.stall) return probed
-  const unprobed = simulateOnce(prepared, { startedAt, versions, skipsProbes: true })
-  return hasResult(unprobed, result) ? unprobed : probed
-}
-
-function simulateOnce(
-  prepared: PreparedAttempt,
-  given: Pick<SimulatedAttemptParts, 'startedAt' | 'versions' | 'skipsProbes'>,
-): SimulatedAttempt {
+): FinishedAttempt {
   const { scenario, system, spec } = prepared
   invariant(system.runtime === 'sim', 'only a simulated system gets a simulated attempt', { name: system.name })
   const { raft } = system
@@ -158,7 +139,8 @@ function simulateOnce(
     spec,
     cluster: monitored?.cluster ?? startCluster(system, prepared),
     logged: (request) => raft?.logged(request),
-    ...given,
+    startedAt,
+    versions,
     replay: replayOf(spec),
   })
   if (monitored === undefined || (monitored.findings().length > 0 && isCaughtByRetry(prepared, finished)))

@@ -22,10 +22,6 @@ export type Attempted = {
   readonly scenario: DirectedScenario
   readonly system: System
   readonly spec: AttemptSpec
-  /** This is true if a simulated cluster began with a leader that was not ready. No earlier release could run such an attempt. */
-  readonly beganUnready?: boolean
-  /** If this is true, no writes probe for a stall after a wait has failed, as in release 0.5.0. */
-  readonly skipsProbes?: boolean
 }
 
 export type AttemptChecks = { readonly checkers: readonly string[]; readonly facts: RunFacts }
@@ -73,16 +69,6 @@ export function isFromOutside({ scenario, spec }: Omit<Attempted, 'system'>): bo
 export function hasClosingReads(attempted: Attempted): boolean {
   const { scenario, spec } = attempted
   return isFromOutside(attempted) && !spec.load && !scenario.object && 'write' in checksOf(attempted).facts.schema
-}
-
-/** Returns true if a release without closing reads could simulate this attempt, whose seed must then keep its history. */
-export function hasReleasedSeeds({ scenario, system, spec, beganUnready }: Attempted): boolean {
-  return (
-    system.runtime === 'sim' &&
-    !beganUnready &&
-    !spec.weakReads &&
-    !scenario.forms.find(({ name }) => name === spec.form)?.isOptional
-  )
 }
 
 /** Describes a directed scenario's background workload as if it were an ordinary run without faults. */

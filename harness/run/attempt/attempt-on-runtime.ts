@@ -40,7 +40,6 @@ import {
   ATTEMPT_DEADLINE_MS,
   checksOf,
   hasClosingReads,
-  hasReleasedSeeds,
   isFromOutside,
   loadOf,
   nodesOfScript,
@@ -64,8 +63,6 @@ export type AttemptParts = HealAndReadParts & {
   readonly canDelay?: boolean | undefined
   /** Returns true if the simulator has seen a violation. A stall would only follow from it, so none is looked for. */
   readonly isConvicted?: () => boolean
-  /** This is called before the closing reads of a form from outside. */
-  readonly onClosing?: () => void
   /** This is called as soon as a stall of the script is proved, since the closing reads of such a store may take minutes. */
   readonly onStall?: (sentence: string) => void
 }
@@ -80,7 +77,6 @@ export type AttemptTrace = {
   readonly conductor: ScriptConductor
   readonly closing: ClosingReads | undefined
   readonly stall: Stall | undefined
-  readonly hasProbed: boolean
 }
 
 export function watchServers({
@@ -123,7 +119,7 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
   const unused: UnusedSteps = new Map()
   const script = scriptOf(scenario, context)
   const members = () => nodesWithClients(verbs.commands.members, system.roles)
-  const look = hasReleasedSeeds(parts) ? undefined : watch && (() => watch.look(members(), conductor))
+  const look = watch && (() => watch.look(members(), conductor))
   const isScriptDone = yield* runPhase('the script', conductor.runWithSteps(notingUnused(script, unused), look), stops)
   yield* verbs.stop()
   if (watch && stops.length > 0) stops.push(...(yield* noteStall({ conductor, watch, members: members(), ops })))
@@ -135,7 +131,6 @@ export function* runAttemptOnRuntime(parts: AttemptParts, servers: ServerWatch):
   const isHealed = yield* healAndRead(parts, conductor, tell, stops)
   let closing: ClosingReads | undefined
   if (isHealed && watch?.hasServed && !stops[0]?.retrying.isHopeless) {
-    parts.onClosing?.()
     closing = yield* closingReads({ conductor, watch, members: members(), ops })
     if (closing.reads?.length === 0 || closing.stall !== undefined)
       stops.push(new NotReached(`the closing reads: ${closing.stall?.sentence ?? closing.problem}`, { triesMax: 2 }))
@@ -215,26 +210,19 @@ function summaryOfStops(
   ofScript: readonly string[],
   closing?: ClosingReads,
   watch?: StallWatch,
-): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall' | 'hasProbed'> {
+): Pick<AttemptTrace, 'reasons' | 'retrying' | 'warnings' | 'stall'> {
   const [warnings, stall] = [[...ofScript, ...(watch?.warnings ?? [])], watch?.stall]
   if (stops.length === 0 && closing?.problem)
     warnings.push(`Not every member was seen to lead during the closing reads: ${closing.problem}.`)
   // A try on a new cluster would erase the stall.
   const retrying = { ...stops[0]?.retrying, ...(stall && { triesMax: 1 }) }
-  return {
-    reasons: stops.map(({ message }) => message),
-    retrying,
-    warnings,
-    stall,
-    hasProbed: watch?.hasProbed === true,
-  }
+  return { reasons: stops.map(({ message }) => message), retrying, warnings, stall }
 }
 
 function abilitiesOf({ system, spec, runtime: { cluster }, canDelay = true }: AttemptParts): ClusterAbilities {
   return {
     members: nodesWithClients(cluster.nodes, system.roles),
     ...(!acceptsAnyFunction(system) && { functions: system.functions }),
-    isSimulated: system.runtime === 'sim',
     canDelay: canDelay && cluster.ports.names.includes('quality'),
     ...(cluster.terms && { reportsStatus: true }),
     ...(spec.weakReads && { hasWeakReads: true }),

@@ -18,7 +18,7 @@ const SETTLING_MS = 2_000
 const KEYS_OF_EACH_KIND = 10
 
 export type ClosingReads = Pick<ScriptRecord, 'divergence' | 'damage'> & {
-  /** The indexes of the reads that count. They are absent if a simulated history leaves them out, and `damage` then has their result. */
+  /** The indexes of the reads that count. They are absent if a stored history leaves them out, and `damage` then has their result. */
   readonly reads?: readonly number[]
   /** If those reads disagreed, all nodes were restarted, and these reads followed. */
   readonly readsAfterRestart?: readonly number[]
@@ -41,9 +41,9 @@ export function unservedIn(closing: ClosingReads | undefined): Stall | undefined
 export function* closingReads(parts: StallParts): Steps<ClosingReads> {
   const reads: number[] = []
   const readsAtLeaders: number[] = []
-  // A store may answer a missing key with an error. A simulated seed keeps the reads of its history.
+  // A store may answer a missing key with an error.
   const isWritten = (key: string) => parts.ops.some((op) => isClientOp(op) && op.f === 'write' && op.key === key)
-  const keys = new Set(sampleOf(parts.ops).filter((key) => parts.watch.isSimulated || isWritten(key)))
+  const keys = new Set(sampleOf(parts.ops).filter(isWritten))
   // The final phase begins anew, so that no checker takes an earlier read as the proof of a loss.
   parts.conductor.phase('final')
   const stall = yield* awaitCommit(parts)
@@ -92,7 +92,7 @@ function sampleOf(ops: readonly Op[]): readonly string[] {
   return [...new Set([SCRIPT_KEY, ...sampled])]
 }
 
-function* readUnderEachLeader({ members, ops, watch }: StallParts, { keys, reads, readsAtLeaders }: Round): Script {
+function* readUnderEachLeader({ members, ops }: StallParts, { keys, reads, readsAtLeaders }: Round): Script {
   const electable = members.length < 3 ? [] : members
   const waiting = new Set(electable)
   let hasVanished = false
@@ -105,7 +105,7 @@ function* readUnderEachLeader({ members, ops, watch }: StallParts, { keys, reads
       for (const node of electable) waiting.add(node)
     }
     // A follower may show this barrier late, and the members' answers then prove that it was only stale.
-    if (leader === undefined && !watch.isSimulated) keys.add(written)
+    if (leader === undefined) keys.add(written)
     const readers = [...new Set([reader ?? (yield* anyVisibleWrite(among, ELECTION_MS)), ...among])]
     const settledNs = (yield* now()) + SETTLING_MS * 1e6
     for (const key of keys) {
@@ -126,8 +126,8 @@ function* readUnderEachLeader({ members, ops, watch }: StallParts, { keys, reads
     const order = members.toSorted((a, b) => Number(majority.includes(b)) - Number(majority.includes(a)))
     const node = order.find((each) => waiting.has(each)) as string
     majority = [node, ...(yield* elect(node, order, ELECTION_MS)).followers]
-    // A follower's answer may be its own or its leader's. A simulated seed keeps its history, in which a follower may be asked.
-    yield* readSample(watch.isSimulated ? majority : [node], node)
+    // A follower's answer may be its own or its leader's, so only the leader is asked.
+    yield* readSample([node], node)
     waiting.delete(node)
   }
   yield* cut({})
@@ -145,12 +145,10 @@ function* awaitCommit(parts: StallParts): Steps<Stall | undefined> {
     yield* cut({})
     yield { do: 'delay', links: {}, ms: 0 }
     watch.beginOutage()
-    yield* commit(members, (watch.skipsProbes ? 1 : 1 - WRITING_SHARE) * watch.timeoutMs('no-write-served'))
+    yield* commit(members, (1 - WRITING_SHARE) * watch.timeoutMs('no-write-served'))
   }
   const problem = yield* problemOf(parts, healAndCommit())
   if (problem === undefined) return undefined
-  // This blames the store without proof, but `simulateTry` discards the attempt unless its run with probes had the same result.
-  if (watch.skipsProbes) return { status: 'found', sentence: problem }
   const stall = yield* stallOf(parts, members, 'no-write-served')
   if (stall !== undefined) watch.keep(stall)
   return stall

@@ -24,7 +24,6 @@ import {
   type Attempted,
   checksOf,
   hasClosingReads,
-  hasReleasedSeeds,
   isFromOutside,
   nodesOfScript,
   readsRaftLogs,
@@ -155,8 +154,8 @@ function* closingOf(attempted: Attempted, keys: readonly string[], closing: Fina
     spec: { load },
   } = attempted
   if (scenario.object !== undefined) return yield* scenario.object.closing(closing)
-  // The closing reads include SCRIPT_KEY. Only a released seed also reads it here, which keeps its history.
-  if (hasClosingReads(attempted) && scenario.facts && !hasReleasedSeeds(attempted)) return
+  // The closing reads include SCRIPT_KEY.
+  if (hasClosingReads(attempted) && scenario.facts) return
   const isFlushed = readsRaftLogs(scenario, load?.workload)
   if (isFlushed) yield* flush(closing)
   for (const key of closingKeys(attempted, isFlushed ? [...keys, FLUSH_KEY] : keys))

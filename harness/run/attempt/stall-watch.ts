@@ -55,11 +55,10 @@ export class StallWatch {
   /** Counts the outages that ended at the first write, less the other long ones. */
   #revivals = 0
   #writtenKey: string | undefined
-  /** This is set on real servers once an outage has ended at the first write. */
+  /** This is set once an outage has ended at the first write. */
   #needsWrite = false
   readonly #attempt: Attempt
   stall: Stall | undefined
-  hasProbed = false
 
   constructor(runtime: ScriptRuntime, attempt: Attempt) {
     this.#runtime = runtime
@@ -70,14 +69,6 @@ export class StallWatch {
     return this.#servedNs !== undefined
   }
 
-  get isSimulated(): boolean {
-    return this.#attempt.system.runtime === 'sim'
-  }
-
-  get skipsProbes(): boolean {
-    return this.#attempt.skipsProbes === true
-  }
-
   get outageMs(): number {
     return (this.#runtime.nowNs() - this.#outageFromNs) / 1e6
   }
@@ -85,7 +76,7 @@ export class StallWatch {
   /** This is true if a script that gives up now may have met a stall. */
   get isSuspicious(): boolean {
     const { system, isConvicted } = this.#attempt
-    if (!this.hasServed || this.skipsProbes || isConvicted?.()) return false
+    if (!this.hasServed || isConvicted?.()) return false
     if (this.exited.length > 0) return !system.exitsWhenCutOff
     return this.#failedWrites.length > 0 || this.outageMs >= Math.min(SUSPICIOUS_MS, this.timeoutMs(STALLED))
   }
@@ -122,23 +113,19 @@ export class StallWatch {
     return this.isRepeated(name) ? Math.min(fullMs, Math.max(SUSPICIOUS_MS, usualMs)) : fullMs
   }
 
-  /**
-   * Tells a script how long to wait with reads alone before it also tries writes, and how long to wait for a commit after that. In the
-   * simulator it waits with reads alone, of a key that nobody wrote, because any other request would change the seed's history.
-   */
+  /** Tells a script how long to wait with reads alone before it also tries writes, and how long to wait for a commit after that. */
   readonly patience = (): Pick<ScriptAnswer, 'readMs' | 'commitMs' | 'writtenKey' | 'writesFirst'> => {
     const wholeMs = this.hasServed ? this.timeoutMs(STALLED) : Infinity
-    if (this.isSimulated) return { readMs: this.#attempt.beganUnready ? READS_ALONE_MS : Infinity, commitMs: wholeMs }
     const readMs = Math.min(READS_ALONE_MS, wholeMs / 2)
     const writesFirst = this.#needsWrite || this.#writtenKey === undefined
     return { readMs, commitMs: writesFirst ? wholeMs : wholeMs - readMs, writtenKey: this.#writtenKey, writesFirst }
   }
 
-  /** Returns for how long writes have been failing at each of these nodes. A simulated seed keeps its longer wait. */
+  /** Returns for how long writes have been failing at each of these nodes. */
   writingMs(nodes: readonly string[]): number {
     const nowNs = this.#runtime.nowNs()
     const firstNs = nodes.map((node) => this.#failedWrites.find((op) => op.node === node)?.time ?? nowNs)
-    return this.isSimulated ? 0 : (nowNs - Math.max(...firstNs)) / 1e6
+    return (nowNs - Math.max(...firstNs)) / 1e6
   }
 
   /** Returns why the present outage of these nodes may not be the store's fault. */
@@ -188,7 +175,7 @@ export class StallWatch {
     if (refused.length > 0 && this.outageMs > READS_ALONE_MS / 2) {
       const isRevival = this.#readNs <= this.#outageFromNs && refused.every((op) => op.f === 'read')
       this.#revivals += isRevival ? 1 : -1
-      this.#needsWrite ||= isRevival && !this.isSimulated
+      this.#needsWrite ||= isRevival
     }
     if (f === 'write') this.#writtenKey ??= key
     if (this.stall === undefined) this.#longestOutageNs = Math.max(this.#longestOutageNs, time - (this.#servedNs ?? 0))
@@ -200,7 +187,7 @@ export class StallWatch {
 
   get #mayBeChoked(): boolean {
     const isLong = this.outageMs > Math.max(DELAYED_OUTAGE_MS, this.#usualMs)
-    return !this.isSimulated && isLong && this.#failedWrites.length > 0
+    return isLong && this.#failedWrites.length > 0
   }
 
   /**

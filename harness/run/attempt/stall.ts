@@ -58,7 +58,6 @@ export function* noteStall(parts: StallParts): Steps<readonly NotReached[]> {
 export function* stallOf(parts: StallParts, majority: readonly string[], name: StallName): Steps<Stall | undefined> {
   const { watch, members } = parts
   let stall: Stall | undefined
-  watch.hasProbed = true
   function* script(): Script {
     stall = yield* probe(parts, majority, name)
   }

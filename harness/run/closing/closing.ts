@@ -3,6 +3,7 @@
  * before the first fault. Then the system must make progress by itself, and the replicas must catch up. At last the final reads
  * must reach every key through every serving node.
  */
+import { BUILT_IN_CHECKERS } from '../../../checkers/index.ts'
 import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
@@ -35,7 +36,7 @@ const LAST_ROUNDS_NS = 8e9
 const SAMPLE = { requests: 50, share: 1 / 15 }
 /** A round waits this long at most for a rare kind of request to reach every node. */
 const RARE_NS = 4e9
-/** If a real system has not come back, its final reads end once they have only failed for this long, and the recovery time is over. */
+/** If a system has not come back, its final reads end once they have only failed for this long, and the recovery time is over. */
 const FUTILE_NS = 10e9
 
 export type ClosingParts = {
@@ -43,7 +44,6 @@ export type ClosingParts = {
   readonly keptClients?: ObserverOfClients | undefined
   /** Returns true if the wait for readiness has already used up the recovery time. */
   readonly isNotReady: () => boolean
-  readonly isSimulated?: boolean
   /** Returns true if a violation, or a shortage of disk or memory, has ended the main phase. */
   readonly isCutShort: () => boolean
   readonly isMember: (node: string) => boolean
@@ -53,7 +53,6 @@ export type ClosingParts = {
 
 export class ClosingPhase {
   readonly recoveryNs: number
-  readonly hasUsersWorkload: boolean
   readonly epilogue: Epilogue | undefined
   readonly #subject: Subject
   readonly #parts: ClosingParts
@@ -64,7 +63,7 @@ export class ClosingPhase {
   /** The node that each worker calls. */
   readonly #called: readonly string[]
   #stage: 'main' | 'waiting' | 'serving' | 'progressing' | 'catching up' | 'reading' | 'epilogue' = 'main'
-  /** True once a request has succeeded since the final reads began. */
+  /** True once a request has succeeded since the closing phase began. */
   #wasAnswered = false
   /** The times of the first and the last failure since the last final read that succeeded. */
   #failing: { readonly fromNs: number; readonly toNs: number } | undefined
@@ -77,7 +76,6 @@ export class ClosingPhase {
   constructor(subject: Subject, nodes: readonly string[], parts: ClosingParts) {
     const { scenario, workload, system } = subject
     this.recoveryNs = (scenario.recoveryMs ?? RECOVERY_MS) * 1e6
-    this.hasUsersWorkload = !isShippedWorkload(workload.name)
     this.#subject = subject
     this.#parts = parts
     this.#recovery = new RecoveryWatch(workload, parts.isMember)
@@ -100,7 +98,6 @@ export class ClosingPhase {
     this.epilogue?.note(op)
     if (isFaultOp(op)) this.#recovery.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#beginRecovery(op.time)
-    else if (isPhaseOp(op) && op.value.phase === 'final') this.#wasAnswered = false
     else if (isClientOp(op) && !isProbe(op.process)) this.#latencies.note(op, this.#partAt(op.time))
   }
 
@@ -165,8 +162,7 @@ export class ClosingPhase {
 
   *read(finalReads: Generator): Stages<number> {
     this.#stage = 'reading'
-    const mayBeFutile = this.#parts.isNotReady() && !this.#parts.isSimulated
-    const readNs = yield mayBeFutile ? takeWhile(() => !this.#isFutile, finalReads) : finalReads
+    const readNs = yield this.#parts.isNotReady() ? takeWhile(() => !this.#isFutile, finalReads) : finalReads
     if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.recoveryNs)
     return readNs
   }
@@ -219,16 +215,22 @@ export class ClosingPhase {
     return yield* this.#progress.wait({ load, recoveryNs, workers, isDegraded, hasMovedClocks: hasMovedClocks() })
   }
 
-  /** Unlike a shipped workload, a user's may overwrite a lost write. So if its first final reads came too early, they are repeated. */
+  /**
+   * Unlike a shipped workload, a user's may overwrite a lost write when it resumes. So its final reads also come first, if they can run
+   * twice. A user's own checker might take those for the last ones.
+   */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
-    const { closing, hasNoReads } = this.#subject.workload
-    if (!this.hasUsersWorkload || closing === undefined || hasNoReads) return
-    while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs) yield finalReads()
+    const { name, closing, hasNoReads, checkers } = this.#subject.workload
+    const hasOwnChecker = checkers.some((checker) => !BUILT_IN_CHECKERS.some((each) => each.name === checker))
+    if (isShippedWorkload(name) || closing === undefined || hasNoReads || hasOwnChecker) return
+    this.#wasAnswered = false
+    do yield finalReads()
+    while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs)
   }
 
   *#rounds(load: ResumedLoad, finalReads: () => Generator, untilNs: number): Stages<number> {
     const recovery = this.#recovery
-    const sampleNs = Math.min(RARE_NS, SAMPLE.share * this.#subject.scenario.timeMs * 1e6)
+    const sampleNs = Math.min(RARE_NS, SAMPLE.share * this.#healedNs)
     const canDrain = Object.keys(this.#subject.workload.schema).some((f) => TAKES.test(f))
     for (let [round, toNs] = [0, yield sequence()]; ; round++) {
       // A full queue rightly refuses messages, so a system that has failed twice is drained before each further round.

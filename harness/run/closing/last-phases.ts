@@ -15,7 +15,7 @@ export type LastPhaseParts = {
   readonly finalReads: Generator
 }
 
-export function closingBeforeReads(parts: LastPhaseParts): Program['phases'] {
+export function endingOf(parts: LastPhaseParts): Program['phases'] {
   const { heal, serve, read, loading, reading } = stagesOf(parts)
   const comesLast = parts.workload.closing?.comesLast === true
   function* recover(): Stages {
@@ -32,26 +32,6 @@ export function closingBeforeReads(parts: LastPhaseParts): Program['phases'] {
   ]
 }
 
-/**
- * A simulated seed keeps the history that it has always had, and a user's workload and checkers expect nothing between the recovery and their
- * `firstReads`. So here the closing phase follows those reads, and then reads again if the workload allows that.
- */
-export function closingAsAppendix(parts: LastPhaseParts, firstReads: Generator): Program['phases'] {
-  const { heal, serve, read, loading, reading } = stagesOf(parts)
-  const phases: Program['phases'] = [
-    { phase: 'recovery', generator: inStages(heal) },
-    { phase: 'final', generator: firstReads },
-  ]
-  if (parts.workload.closing === undefined)
-    return [...phases, { phase: 'closing', generator: inStages(serve, loading, reading) }]
-  return [
-    ...phases,
-    { phase: 'closing', generator: inStages(serve, loading) },
-    { phase: 'final', generator: inStages(read, reading) },
-  ]
-}
-
-/** `finalReads` must let every worker read. */
 export function epilogueOf(closing: ClosingPhase, finalReads: Generator): Program['phases'] {
   if (closing.epilogue === undefined) return []
   const reading = (event: GeneratorEvent) => {

@@ -7,11 +7,9 @@ import { movesClocks } from '../../../nemesis/own-families.ts'
 import type { Host } from '../../../nemesis/tasks/ask.ts'
 import { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import { Conductor } from '../../conductor/conductor.ts'
-import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isFaultChange, isPhaseOp, type Op } from '../../core/history/op.ts'
-import { steeringOf } from '../../core/outages/steering.ts'
 import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
 import { rivalClaims } from '../../core/raft/terms.ts'
 import { servicesOf } from '../../core/results/crash-points.ts'
@@ -19,8 +17,8 @@ import type { Schedule } from '../../core/results/record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import { instancesOf } from '../../core/service.ts'
 import { type ClosingParts, ClosingPhase } from '../closing/closing.ts'
+import { type ScheduleParts, scheduleOf } from '../schedule-of.ts'
 import { ServerWatch } from '../servers/server-watch.ts'
-import type { Subject } from '../subject.ts'
 import { ConditionLog } from './conditions.ts'
 import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
 import { LeaderLog } from './leader-log.ts'
@@ -31,11 +29,8 @@ import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { resolveTargets } from './resolve-targets.ts'
 
-export type ActorParts = Subject &
+export type ActorParts = ScheduleParts &
   EarlyEndParts & {
-    /** The fault families of the scenario and of its plans that this runtime supports. */
-    readonly families: readonly FaultFamily[]
-    readonly runtime: { readonly kind: 'sim' | 'containers'; readonly hasLeader: boolean }
     /** The fault plans, and the events that they wait for, as found by a dry run. */
     readonly plans?: { readonly plans: readonly FaultPlan[]; readonly triggers: readonly Trigger[] }
   }
@@ -49,6 +44,7 @@ export type Actors = {
   readonly servers: ServerWatch
   readonly progress: Progress
   readonly early: EarlyEnd
+  readonly overtime: Overtime | undefined
   readonly closing: ClosingPhase
   record(ops: readonly Op[]): void
   begin(host: Host): void
@@ -70,7 +66,6 @@ export type Drive = {
 
 /** Only a run on real servers has these parts. */
 type OnServers = Pick<ClosingParts, 'keptClients' | 'leaders'> & {
-  readonly drawFor?: DrawFor
   readonly serviceSteps?: ServiceSteps
   readonly isViolated?: () => boolean
 }
@@ -98,19 +93,18 @@ export function createActors(
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]
-  const faultChanges = runtime.kind === 'sim' ? undefined : () => changes
+  const faultChanges = () => changes
   const work = waits ? effectsWatchOf(parts) : undefined
   const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
   const closing: ClosingPhase = new ClosingPhase(parts, called, {
     keptClients: parts.keptClients,
     leaders: parts.leaders,
     isNotReady: () => nemesis.notRecovered !== undefined,
-    isSimulated: runtime.kind === 'sim',
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
     isMember: (node) => conditions.members.includes(node),
     hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),
   })
-  const program = runProgram(parts, schedule, called, { ...live, closing, isSimulated: runtime.kind === 'sim' })
+  const program = runProgram(parts, schedule, called, { ...live, closing })
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
@@ -129,12 +123,12 @@ export function createActors(
     if (plans !== undefined) host.driver = ofDriver
     startPlans()
   }
-  return { conductor, nemesis, plans, leaders, conditions, servers, progress, early, closing, record, begin }
+  return { conductor, nemesis, plans, leaders, conditions, servers, progress, early, overtime, closing, record, begin }
 }
 
 /** Divides the run's faults between the schedule of the nemesis and the runner of plans. */
 function faultsOf(parts: ActorParts & OnServers, drawn: Schedule, host: Host) {
-  const { scenario, families, runtime, drawFor } = parts
+  const { scenario, families, runtime } = parts
   const { plans: given = [], triggers = [] } = parts.plans ?? {}
   // Random faults that wait for recovery must not share a schedule with replayed faults, whose fixed times they would delay.
   const waits = scenario.pace === 'adaptive' && drawn.length > 0
@@ -144,18 +138,17 @@ function faultsOf(parts: ActorParts & OnServers, drawn: Schedule, host: Host) {
       : { plans: given, schedule: drawn }
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)
   const plannedEndNs = () => plans?.endNs ?? scenario.timeMs * 1e6
-  const overtime = waits && drawFor ? new Overtime(scenario, schedule, drawFor, plannedEndNs) : undefined
+  const drawFor: DrawFor = (other) => scheduleOf({ ...parts, scenario: other, schedule: undefined })
+  const overtime = waits ? new Overtime(scenario, schedule, drawFor, plannedEndNs) : undefined
   const startPlans = () => plans?.start(bodies, triggers)
   return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime }
 }
 
-/** Simulated faults never wait for effects, so that seeds keep their histories. */
-function effectsWatchOf({ scenario, workload, runtime }: ActorParts): WorkWatch | undefined {
-  if (runtime.kind === 'sim' || !workload.checkers.includes(EVENTUALLY)) return undefined
+function effectsWatchOf({ scenario, workload }: ActorParts): WorkWatch | undefined {
+  if (!workload.checkers.includes(EVENTUALLY)) return undefined
   return new WorkWatch(effectRulesOf(scenario.settings).consumers)
 }
 
-/** Probes would change the history of a seed, so the simulator sends them only when asked. See `retryWithProbes`. */
 function outageActors(
   parts: ActorParts,
   nodes: readonly string[],
@@ -164,7 +157,7 @@ function outageActors(
   const { roles, probes, maxOutageMs } = parts.scenario
   const isReal = parts.runtime.kind !== 'sim'
   const conditions = new ConditionLog(nodes, roles, outageRulesOf(parts, isReal))
-  const sendsProbes = probes || (isReal && maxOutageMs !== undefined)
+  const sendsProbes = probes || maxOutageMs !== undefined
   return { conditions, prober: sendsProbes ? new Prober(parts, called, conditions, isReal) : undefined }
 }
 
@@ -180,7 +173,7 @@ function runnerOf(
     instances: instancesOf(scenario),
     serviceSteps,
     isViolated: () => isViolated?.() === true || rivalClaims({ spans: leaders?.terms?.() ?? [] }) !== undefined,
-    steering: steeringOf(workload.schema, runtime.kind !== 'sim'),
+    steering: { functions: workload.schema },
     roles,
     hasLeader: runtime.hasLeader,
     seed,

@@ -8,7 +8,6 @@ import { SimHost } from '../../../nemesis/tasks/sim-host.ts'
 import type { Command, ConductorEvent } from '../../conductor/protocol.ts'
 import type { SimCluster } from '../../contracts/cluster.ts'
 import { InternalError } from '../../core/errors.ts'
-import { isPhaseOp } from '../../core/history/op.ts'
 import type { Drive } from './actors.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
@@ -61,7 +60,6 @@ class SimDriver {
   dispatch(event: ConductorEvent): void {
     const { ops, commands } = this.#drive.conductor.handle(event)
     this.#drive.record(ops)
-    for (const op of ops) if (isPhaseOp(op) && op.value.phase === 'closing') this.#drive.cluster.beginClosing?.()
     for (const command of commands) this.#carryOut(command)
   }
 

@@ -1,11 +1,12 @@
 /**
- * Lets a real run go on until each requested fault has come. Spare faults follow the drawn ones, each of them alone, and a spare is
+ * Lets a run go on until each requested fault has come. Spare faults follow the drawn ones, each of them alone, and a spare is
  * injected only if its request is still open.
  *
  *     drawn      ..[kill:leader]..[partition]..[kill:all]..[kill]..|
  *     executed   ..[kill:leader          ]........[partition       | ]....[kill:all]
  *                                                                  ^ --time
  */
+import { nextTick } from '../../../nemesis/schedule/adaptive-generator.ts'
 import { RECOVERY_WAIT_NS } from '../../../nemesis/schedule/failovers.ts'
 import { overtimeMs, RECOVERY_MS } from '../../core/defaults.ts'
 import type { PlannedFault } from '../../core/faults/fault.ts'
@@ -24,6 +25,7 @@ export type DrawFor = (scenario: Scenario) => Schedule
 export class Overtime {
   /** The drawn faults, followed by the spares. */
   readonly schedule: PlannedFault[]
+  hasUsedSpare = false
   readonly #scenario: Scenario
   readonly #plannedEndNs: () => number
   readonly #spares = new Map<number, NemesisRequest>()
@@ -32,7 +34,7 @@ export class Overtime {
   #open: readonly NemesisRequest[]
   #lastActionNs = -Infinity
   #lastFulfilledNs = 0
-  #isFinished = false
+  #finishedNs = Infinity
 
   constructor(scenario: Scenario, drawn: Schedule, drawFor: DrawFor, plannedEndNs: () => number) {
     const { nemeses, quietTime, recoveryMs = 0 } = scenario
@@ -62,6 +64,7 @@ export class Overtime {
   note(op: Op): void {
     if (!isFaultOp(op)) return
     this.#lastActionNs = op.time
+    this.hasUsedSpare ||= this.#spares.has(op.value.fault)
     if (op.value.phase !== 'verified') return
     const open = this.#open.filter((request) => !fulfils({ type: op.f, target: op.value.target }, request))
     if (open.length < this.#open.length) [this.#open, this.#lastFulfilledNs] = [open, op.time]
@@ -74,16 +77,21 @@ export class Overtime {
   }
 
   /** Notes that no fault is left to inject or to heal. */
-  finish(): void {
-    this.#isFinished = true
+  finish(timeNs: number): void {
+    this.#finishedNs = Math.min(this.#finishedNs, timeNs)
   }
 
-  /** The time at which the main phase ends, as far as is known now. A fault that comes late still gets its full length. */
+  /**
+   * The time at which the main phase ends, as far as is known now. A fault that comes late still gets its full length. Overtime ends on
+   * the grid of the faults, so that the written plan repeats a simulated run exactly.
+   */
   get endNs(): number {
     const plannedNs = this.#plannedEndNs()
-    if (this.#isFinished || (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs)) return plannedNs
-    const latestNs = plannedNs + overtimeMs(this.#scenario.timeMs) * 1e6
-    return Math.max(plannedNs, Math.min(latestNs, this.#lastActionNs + this.#timeoutNs))
+    if (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs) return plannedNs
+    const overNs = Math.min(this.#finishedNs, this.#lastActionNs + this.#timeoutNs)
+    return overNs <= plannedNs
+      ? plannedNs
+      : Math.min(nextTick(overNs), plannedNs + overtimeMs(this.#scenario.timeMs) * 1e6)
   }
 
   /** The requested faults that have not come yet, such as `kill:all`. */

@@ -9,7 +9,7 @@ import type { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import type { Program } from '../../conductor/protocol.ts'
 import { DONE, type Generator } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
-import { isPlainRead, type Steering, steeringOf } from '../../core/outages/steering.ts'
+import { isPlainRead, type Steering } from '../../core/outages/steering.ts'
 import { SETTLE_NS } from '../../core/plan/step.ts'
 import { Random } from '../../core/random.ts'
 import type { Schedule } from '../../core/results/record.ts'
@@ -23,7 +23,7 @@ import { rate } from '../../generator/stagger.ts'
 import { earliest, pending } from '../../generator/steps.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
 import type { ClosingPhase } from '../closing/closing.ts'
-import { closingAsAppendix, closingBeforeReads, epilogueOf } from '../closing/last-phases.ts'
+import { endingOf, epilogueOf } from '../closing/last-phases.ts'
 import { ResumedLoad } from '../closing/resumed-load.ts'
 import { single } from '../closing/stages.ts'
 import { electionOf } from '../judge/election-of.ts'
@@ -43,13 +43,12 @@ export type LiveParts = {
   readonly leaders: Pick<LeaderLog, 'leaderSince'>
   /** If true, scheduled faults wait for the system to fail over or recover. Otherwise they keep their planned times. */
   readonly waits: boolean
-  /** Returns how often a fault has begun or ended. Only runs on real clusters supply this function. */
-  readonly faultChanges?: (() => number) | undefined
+  /** Returns how often a fault has begun or ended. */
+  readonly faultChanges?: () => number
   readonly lastFaultNs?: () => number
   /** The progress of the consumers, in a workload whose effects come late. */
   readonly work?: { readonly newestShownNs: number } | undefined
   readonly closing: ClosingPhase
-  readonly isSimulated: boolean
 }
 
 export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly string[], live?: LiveParts): Program {
@@ -59,7 +58,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
   const context = (name: string) => contextOf(subject, nodes, name, live)
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = workload.pacesItself ? asked : rate(Random.stream(seed, 'rate'), scenario.rate, asked)
-  const steering = steeringOf(workload.schema, system?.runtime === 'containers')
+  const steering = { functions: workload.schema }
   // A transaction can be a read too, as the empty one is.
   const hasReads = Object.keys(workload.schema).some((f) => isPlainRead({ f, value: [] }, steering))
   const hasSpare = scenario.pace === 'adaptive' && live !== undefined && hasReads
@@ -86,13 +85,10 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
         { phase: 'recovery', generator: heal },
         { phase: 'final', generator: finalReads() },
       ]
-    const { closing, isSimulated } = live
-    const isAppendix = isSimulated || closing.hasUsersWorkload
-    const readers = isAppendix ? Math.min(concurrency, nodes.length) : concurrency
+    const { closing } = live
     const context = { patienceNs: closing.recoveryNs, isolation: factsOfRun(subject).isolation }
-    const ending = { workload, closing, load: resumed, heal, finalReads: finalReads({ ...context, readers }) }
-    const phases = isAppendix ? closingAsAppendix(ending, finalReads()) : closingBeforeReads(ending)
-    return [...phases, ...epilogueOf(closing, finalReads(context))]
+    const ending = endingOf({ workload, closing, load: resumed, heal, finalReads: finalReads(context) })
+    return [...ending, ...epilogueOf(closing, finalReads(context))]
   }
   return {
     phases: [{ phase: 'main', generator: main }, ...lastPhases()],

@@ -8,7 +8,7 @@ import type { ClientOp, RunPhase } from '../../core/history/op.ts'
 import { schemaProblem } from '../../core/history/op-schema.ts'
 import { LONG_NS, type OutageRules, type OutageScope } from '../../core/outages/outage.ts'
 import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
-import { isPlainRead, SEEDED } from '../../core/outages/steering.ts'
+import { isPlainRead } from '../../core/outages/steering.ts'
 import { FIRST_PROBE, isProbe } from '../../core/probes.ts'
 import { seriesOf, successorAt } from '../../core/retirement.ts'
 import { windowsOf } from '../../core/windows.ts'
@@ -93,7 +93,7 @@ export class Prober implements Probing {
     const fresh = { isInUse: false, lastNs: 0, silentNs: 0, isRecovered: false, isRefused: false, rounds: 0 }
     this.#targets = probesOf(subject, FIRST_PROBE).map((request, i) => {
       const scope = this.#rules.probed[i] as OutageScope
-      const takesMessages = scope.of === 'read' && scope.key !== undefined && !isPlainRead(request, SEEDED)
+      const takesMessages = scope.of === 'read' && scope.key !== undefined && !isPlainRead(request, this.#rules)
       return { ...scope, ...fresh, takesMessages, untried: [] }
     })
   }

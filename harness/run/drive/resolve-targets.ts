@@ -40,22 +40,20 @@ export function resolveTargets(
   system: System | undefined,
 ): ResolveTarget {
   const random = Random.stream(seed, 'targets')
-  const isReal = system?.runtime === 'containers'
   const quorums = quorumGroups(cluster, roles)
   // In a user's cluster of a known system, a role is only the name of a service, and each member may have its own.
-  const isByRole = roles !== undefined && !(isReal && system.usersCluster !== undefined)
+  const isByRole = roles !== undefined && !(system?.runtime === 'containers' && system.usersCluster !== undefined)
   const groups = isByRole ? roleNames(roles).map((role) => nodesWithRole(cluster, roles, role)) : quorums
   const resolveAmong = (among: readonly string[], ...[fault, leader, id, inForce]: Parameters<ResolveTarget>) => {
-    // In a real cluster, do not target removed members, because a real server stops once it is removed.
-    const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce, cluster)
+    // A removed member is no target, because it serves nobody, and a real server stops once it is removed.
+    const isMember = (node: string) => node === leader || !isRemoved(node, inForce, cluster)
     const { target, type } = fault
     const family = families.find((each) => each.type === type)
     const called = family?.needs.some(isClientPort) === true ? nodesWithClients(cluster, roles) : cluster
     const spared = family === undefined ? [] : sparedBy(family, cluster, roles)
     const nodes = among.filter((node) => called.includes(node) && isMember(node) && !spared.includes(node))
     if (nodes.length === 0 && quorums.length > 1) return undefined
-    // The simulator avoids no node, so that its seeds keep their histories.
-    const avoided = isReal && family ? nodesToAvoid(family, fault, inForce, cluster, attached !== undefined) : []
+    const avoided = family ? nodesToAvoid(family, fault, inForce, cluster, attached !== undefined) : []
     const isFree = (node: string) => !avoided.includes(node)
     if (hitsFollowers(fault))
       return leader === undefined ? undefined : nodes.filter((node) => node !== leader && isFree(node))

@@ -50,7 +50,7 @@ type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'cho
 export function effortOf(tried: Tried): { readonly effort?: Effort; readonly results: readonly CheckResult[] } {
   const { history, leaders, restarts } = tried
   const spans = spansOf(tried)
-  const missing = missedFaults(tried, faultSummaries(history)).doubts
+  const missing = missedFaults(tried, faultSummaries(history))
   if (spans.length === 0) return { results: unknownFor(missing) }
   const effort = {
     okUnderFaults: countWithin(successesOf(history), spans),

@@ -29,6 +29,5 @@ export function leaderFactsOf(subject: Subject, reportsLeader: boolean) {
     failsOver,
     faultMs,
     isElection: election !== undefined,
-    isReal: system?.runtime === 'containers',
   }
 }

@@ -9,26 +9,20 @@ import type { NemesisRequest, Scenario } from '../../core/scenario.ts'
 export type Requested = {
   readonly scenario: Scenario
   readonly plans?: { readonly plans: readonly FaultPlan[] } | undefined
-  /** A simulated run cannot go on until each target has come, because a seed keeps its history. So its verdict does not demand that. */
-  readonly isSimulated?: boolean
 }
 
 /**
  * Returns the kinds of fault that the run injects at random, such as `kill` or `kill:leader`. Such a run has stricter
  * rules for whether it tested enough. Its saved plan keeps this list, so that the same rules apply to a replay.
  */
-export function drawnFaults({ scenario, plans, isSimulated }: Requested): readonly string[] {
+export function drawnFaults({ scenario, plans }: Requested): readonly string[] {
   // A replay hits the same nodes, which may no longer be followers.
-  const keepsTarget = (request: NemesisRequest) =>
-    request.target === 'leader' || !(isSimulated || dependsOnLeader(request))
+  const keepsTarget = (request: NemesisRequest) => request.target === 'leader' || !dependsOnLeader(request)
   const requested = scenario.nemeses.map((request) => (keepsTarget(request) ? requestText(request) : request.family))
   return [...new Set([...requested, ...drawnBy(plans)])]
 }
 
-export function missedFaults(
-  { scenario, plans, isSimulated }: Requested,
-  faults: readonly FaultSummary[],
-): { readonly doubts: readonly Doubt[]; readonly notChecked: readonly string[] } {
+export function missedFaults({ scenario, plans }: Requested, faults: readonly FaultSummary[]): readonly Doubt[] {
   const confirmed = faults.filter(({ phases }) => phases.verified !== undefined)
   const hasCome = (request: NemesisRequest) => confirmed.some((fault) => fulfils(fault, request))
   const missed = scenario.nemeses.filter((request) => !hasCome(request) && hasCome({ family: request.family }))
@@ -40,13 +34,11 @@ export function missedFaults(
     .map((word) =>
       because('fault-missing', `the ${neverCame(word)}`, 'If the plan need not test it, delete it from `drawn`'),
     )
-  if (isSimulated)
-    return { doubts: ofPlans, notChecked: missed.map((request) => `The ${neverCame(requestText(request))}.`) }
   const doubts = missed.map((request) => {
     const wasTried = faults.some((fault) => fulfils(fault, request) && fault.phases.applied !== undefined)
     return because(wasTried ? 'fault-unconfirmed' : 'fault-missing', `the ${neverCame(requestText(request))}`)
   })
-  return { doubts: [...ofPlans, ...doubts], notChecked: [] }
+  return [...ofPlans, ...doubts]
 }
 
 function drawnBy(plans: Requested['plans']): readonly string[] {

@@ -56,12 +56,11 @@ export function refused(call: SimCall): Completion {
 }
 
 /**
- * Returns an `info` for a request whose node was killed while working on it. The request may have taken effect, or may
+ * Returns an `info` for a request whose node died while working on it. The request may have taken effect, or may
  * do so later.
  */
 export function connectionLost(call: SimCall): Completion {
-  // The message says "killed" even if the node exited by itself, because seeds keep their histories.
-  return unanswered(call, 'info', 'connection-lost', `${call.process.name} was killed before it answered`)
+  return unanswered(call, 'info', 'connection-lost', `${call.process.name} died before it answered`)
 }
 
 /** Returns an `info` for a request that timed out, whose outcome is unknown. */

@@ -140,9 +140,6 @@ function clusterOf(
         const { disk } = world.process(node)
         return disk.find(values).map((found) => ({ ...found, node }))
       }),
-    beginClosing() {
-      for (const node of world.nodes) world.process(node).beginClosing()
-    },
     marks: () => world.marks,
     eventHash: () => world.timeline.hash.digits,
     advance: () => world.advance(),

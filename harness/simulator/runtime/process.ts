@@ -61,12 +61,7 @@ export class Process {
       wallUs: () => this.wallClock.at(this.#stepUs),
       random: root.stream(`node ${this.name}`),
       life: 0,
-      isClosing: false,
     }
-  }
-
-  beginClosing(): void {
-    this.#context.isClosing = true
   }
 
   get isRunning(): boolean {

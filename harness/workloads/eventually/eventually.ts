@@ -3,7 +3,6 @@
  * an order. `read` lists the processed requests, each as often as it was processed. See docs/reference/eventually.md.
  */
 
-import type { GeneratorEvent } from '../../contracts/generator.ts'
 import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload, WorkloadContext } from '../../contracts/workload.ts'
 import { EVENTUALLY, effectRulesOf, USUAL_EFFECT_RULES } from '../../core/eventually.ts'
@@ -78,13 +77,8 @@ export const eventually: Workload = {
         ? { request: reads[read % reads.length] as Request, state: { added, read: read + 1 } }
         : { request: { f: 'add', value: added + 1, key: random.pick(keys) }, state: { added: added + 1, read } }
     }
-    // The final phase of a simulated run uses up some values before the workload resumes.
-    const observe = (state: { added: number; read: number }, { f, type, value }: GeneratorEvent) =>
-      f === 'add' && type === 'invoke' && Number(value) > state.added ? { ...state, added: Number(value) } : state
-    const load = source({ random: context.random, state: { added: 0, read: 0 }, draw, observe })
-    // The simulator (which has no `faultChanges`) never throttles requests for a backlog, so existing seeds give the same histories.
-    const keepsRate = context.faultChanges === undefined || context.settings?.['backlog'] === 'unbounded'
-    return keepsRate ? load : boundBacklog(load)
+    const load = source({ random: context.random, state: { added: 0, read: 0 }, draw })
+    return context.settings?.['backlog'] === 'unbounded' ? load : boundBacklog(load)
   },
   finalGenerator(context) {
     const { concurrency, nodes = concurrency, onlyReads, settings, lastFaultNs } = context

@@ -27,12 +27,10 @@ type Progress = {
 
 /**
  * Lets one client of each node drain. If many consumers miss their deadlines together, requeuing their messages may keep the broker so busy
- * that the next ones miss theirs too. A simulated seed keeps its history, in which every client drains.
+ * that the next ones miss theirs too.
  */
 export function throughEachNode(context: WorkloadContext, drains: Generator): Generator {
-  const { nodes = Infinity, faultChanges } = context
-  const isReal = faultChanges !== undefined
-  return byEachClient({ ...context, readers: isReal ? nodes : Infinity }, drains)
+  return byEachClient({ ...context, readers: context.nodes ?? Infinity }, drains)
 }
 
 export function drainUntilEmpty(key: string): Generator {

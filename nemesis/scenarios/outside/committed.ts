@@ -137,8 +137,8 @@ function* sayCommitted(store: Store, { leader, followers }: BareMajority, senten
 /** Reads right after the election, and again after the new leader's first commit. That distinguishes a missing read barrier from a lost write. */
 function* askNextLeader(store: Store, among: NodeNames, fact: FactName): Step<void> {
   const first = yield* earliestRead(store, among)
-  // The race is over, and the delay can choke a store that sends one message at a time. A simulated seed keeps its history.
-  if (!store.abilities?.isSimulated) yield* store.delay([], 0)
+  // The race is over, and the delay can choke a store that sends one message at a time.
+  yield* store.delay([], 0)
   yield* store.commit(among)
   const hasSurvived = (yield* store.get(fact, among)) === NEW
   store.mark(among, hasSurvived && among.length === store.majority ? 'holds' : undefined)

@@ -37,13 +37,7 @@ export function* figure8(store: Store, hasBacklog: boolean): Step<void> {
   // The delay comes before the cuts, so that it can be measured.
   const isDelayed = hasBacklog && store.abilities?.canDelay === true
   if (isDelayed) yield* steps.delay({ [guess]: [voter], [rival]: [voter] }, delayMs)
-  // A simulated seed keeps its longer wait.
-  const isReallyDelayed = isDelayed && !store.abilities?.isSimulated
-  const { leader: old } = yield* opening(
-    store,
-    guess,
-    isReallyDelayed ? delayedStepTimeoutMs(timeoutMs) : STEP_TIMEOUT_MS,
-  )
+  const { leader: old } = yield* opening(store, guess, isDelayed ? delayedStepTimeoutMs(timeoutMs) : STEP_TIMEOUT_MS)
   const setup = { old, rival, voter, delayMs }
   const isForwarding = yield* succeeds(rival, read(), ANSWER_MS)
   const written = yield* strandWrite(store, setup, hasBacklog)

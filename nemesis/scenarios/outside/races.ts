@@ -40,7 +40,7 @@ function* serves(store: Store, node: string, deadlineMs: number, readsFirst: boo
 /** Returns the shortest election timeout in ms. On real servers, later forms take it from this one's notes. */
 export function* electionTimeout(store: Store): Step<number> {
   const timeoutMs = store.abilities?.electionMs ?? (yield* measureTimeout(store))
-  if (!store.abilities?.isSimulated) store.tell.number(ELECTION_MS, timeoutMs)
+  store.tell.number(ELECTION_MS, timeoutMs)
   return timeoutMs
 }
 

@@ -62,7 +62,7 @@ function scenario(
     schema: COLLECTION_SCHEMA,
     *script(context) {
       const store = new Store(context)
-      if (!context.cluster?.isSimulated) yield* awaitMembers(store)
+      yield* awaitMembers(store)
       yield* (forms[context.form] as Form).script(store)
     },
     facts: outsideFacts,

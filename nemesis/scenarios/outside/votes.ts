@@ -60,8 +60,8 @@ export function* raceVotes(store: Store, race: Race): Step<void> {
     const [candidate = '', follower = ''] = store.without(leader)
     const [voter, rival] = race === 'pre-vote' ? [follower, leader] : [leader, follower]
     const lateMs = Math.round(timeoutMs * (LATENESS[played.length % LATENESS.length] as number))
-    const restartsRival = race === 'double' && timeoutMs < (keepsSeeds(store) ? START_MS : timed.startMs)
-    const round = { race, timeoutMs, lateMs, restartsRival, ...variantOf(store, race, played), voter, candidate, rival }
+    const restartsRival = race === 'double' && timeoutMs < timed.startMs
+    const round = { race, timeoutMs, lateMs, restartsRival, ...variantOf(race, played), voter, candidate, rival }
     const marker = TAIL + TAIL_ENTRIES * played.length
     const known = (yield* reportedTerms(store))?.length ?? 0
     yield* electCandidate(store, round)
@@ -72,24 +72,17 @@ export function* raceVotes(store: Store, race: Race): Step<void> {
     else if (!(yield* survivesRival(store, round, `vote-${played.length + 1}`, timed))) return
     const terms = yield* reportedTerms(store)
     // A correct candidate does not win by a late vote.
-    const isLate = race === 'late' && !keepsSeeds(store)
-    played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms, known) : hasWon || isLate })
+    played.push({ ...round, isAsPlanned: terms ? fitsPlan(round, terms, known) : hasWon || race === 'late' })
   }
-  const missed = race === 'late' && keepsSeeds(store) ? 0 : played.filter(({ isAsPlanned }) => !isAsPlanned).length
+  const missed = played.filter(({ isAsPlanned }) => !isAsPlanned).length
   const misses =
     missed === 0 ? '' : `${missed} of them ${missed === 1 ? 'was' : 'were'} not seen to go as planned, and `
   throw outOfReach(`${played.length} rounds lost no write, but ${misses}clients cannot see how the votes fell`)
 }
 
-/** A simulated seed must keep its history, so its rounds follow a fixed order. No load disturbs them there. */
-function keepsSeeds({ abilities }: Store): boolean {
-  return abilities?.isSimulated === true
-}
-
 function needsRound(store: Store, played: readonly Played[]): boolean {
   const isByChance = played.at(-1)?.restartsRival && !store.abilities?.reportsStatus
   const wanted = isByChance ? ROUNDS.minByChance : ROUNDS.min
-  if (keepsSeeds(store)) return played.length < wanted
   const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
   const lacksVariant = played.some((round) => planned.every(({ isHeard }) => isHeard !== round.isHeard))
   return (
@@ -97,10 +90,9 @@ function needsRound(store: Store, played: readonly Played[]): boolean {
   )
 }
 
-function variantOf(store: Store, race: Race, played: readonly Played[]): Pick<Round, 'isHeard' | 'countsTicks'> {
+function variantOf(race: Race, played: readonly Played[]): Pick<Round, 'isHeard' | 'countsTicks'> {
   const planned = played.filter(({ isAsPlanned }) => isAsPlanned)
-  const isHeard = race === 'double' && played.length % (keepsSeeds(store) ? 4 : 2) === 0
-  if (keepsSeeds(store)) return { isHeard, countsTicks: (played.length - planned.length) % 2 === 1 }
+  const isHeard = race === 'double' && played.length % 2 === 0
   if (race === 'late') return { isHeard, countsTicks: played.length % 2 === 1 }
   // One success without waiting shows that the store's timer follows the clock.
   return { isHeard, countsTicks: planned.every(({ countsTicks }) => countsTicks) && played.length % 3 > 0 }
@@ -138,8 +130,8 @@ function* electCandidate(store: Store, round: Round): Step<void> {
   yield* warmClients(store, candidate)
   yield* steps.sleep(Math.round(timeoutMs / 4))
   yield* race === 'pre-vote' ? campaignAfterPreVotes(store, round) : campaign(store, round)
-  if (isHeard && !keepsSeeds(store)) return yield* hearOnce(store, round)
-  if (!isHeard) yield* steps.cut({ [voter]: [candidate], [candidate]: [rival], [rival]: [candidate] })
+  if (isHeard) return yield* hearOnce(store, round)
+  yield* steps.cut({ [voter]: [candidate], [candidate]: [rival], [rival]: [candidate] })
   if (race === 'late') yield* steps.sleep(round.lateMs)
   yield* runBriefly(store, voter)
   yield* store.link([rival, voter])

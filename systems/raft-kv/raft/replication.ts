@@ -85,9 +85,8 @@ export function onAppendReply(state: RaftState, turn: Turn, from: string, reply:
   const contacted = { ...known, lastReplyUs: turn.context.nowUs }
   const updated = reply.type === 'append-accepted' ? accepted(contacted, reply) : rejected(contacted, reply, log)
   const isLate = reply.type === 'append-rejected' && updated === contacted
-  // A follower that has lost acknowledged entries rejects every retry, and each heartbeat starts one more endless exchange. Seeds depend
-  // on those messages, but waiting out the closing phase under them would take minutes.
-  const isFutile = turn.context.isClosing && reply.type === 'append-rejected' && reply.prevIndex <= known.matchIndex
+  // A follower that has lost acknowledged entries rejects every retry, so each heartbeat would start one more endless exchange.
+  const isFutile = reply.type === 'append-rejected' && reply.prevIndex <= known.matchIndex
   const mustSend = !isLate && !isFutile && updated.nextIndex <= log.lastIndex
   const next = withProgress(state, role, from, mustSend ? sendTo(state, turn, from, updated) : updated)
   return updated.matchIndex > state.commitIndex ? advanceCommit(next, turn) : next

@@ -52,9 +52,7 @@ it.each([
   )
   const judged = finished(`${SURVIVES}:deposed-leader-reads`, { disguise, set: ['reads=serializable'] })
   const { facts } = checksOf(judged)
-  const kinds = kindsOf(
-    withHiddenAnomalies(recordOf(judged), facts, () => judged.longerHistory ?? judged.evidence.history),
-  )
+  const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
   expect([kinds.includes('stale-read'), kinds.includes('lost-write')]).toEqual([true, isLost])
   // The seed keeps its history, unless the closing reads change its result.
   const rounds = [...judged.evidence.history.ops()].filter(({ value }) => value?.phase === 'final')
