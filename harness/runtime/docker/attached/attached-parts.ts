@@ -231,18 +231,19 @@ function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): read
 
 /**
  * Makes every fault mechanism (port) that is not in `names` throw. The containers were examined only for the requested
- * ones, so another, such as a kill, might not be safe.
+ * ones, so another, such as a kill, might not be safe. Any fault may make a server exit, so it is always possible to
+ * see whether a server runs, and to start it again.
  */
 function only(ports: AsyncPorts, names: readonly PortName[]): AsyncPorts {
   return {
     ...ports,
     names,
     async perform(step) {
-      if (!names.includes(step.port)) throw noSuchPort(step.port)
+      if (!names.includes(step.port) && !(step.port === 'process' && step.do === 'start')) throw noSuchPort(step.port)
       return ports.perform(step)
     },
     async measure(check) {
-      if (!names.includes(check.port)) throw noSuchPort(check.port)
+      if (!names.includes(check.port) && check.port !== 'process') throw noSuchPort(check.port)
       return ports.measure(check)
     },
   }
