@@ -6,7 +6,7 @@
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import type { PortStep } from '../../harness/contracts/ports.ts'
-import { readParameter } from '../../harness/core/plan/declaration.ts'
+import { readParameter, refuseIdle } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { DISK_FAULT } from './disk.ts'
 import { drawSeed, FILES, filesOf, SEED, seedOf } from './real-files.ts'
@@ -49,6 +49,9 @@ function stepOf(applied: AppliedFault): PortStep {
   const { id, fault, hit } = applied
   const place = { fault: id, nodes: hit, seed: seedOf(applied), ...filesOf(fault) }
   const bytes = 'truncate' in fault.parameters ? readParameter(fault, PARAMETERS, 'truncate') : 0
-  if (bytes > 0) return { port: 'disk', do: 'truncate', ...place, bytes }
+  if (bytes > 0) {
+    refuseIdle(fault, 'records', "beside 'truncate'")
+    return { port: 'disk', do: 'truncate', ...place, bytes }
+  }
   return { port: 'disk', do: 'flip', ...place, records: readParameter(fault, PARAMETERS, 'records') }
 }

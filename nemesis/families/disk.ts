@@ -2,7 +2,7 @@
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
 import type { PortStep } from '../../harness/contracts/ports.ts'
 import { TARGETS } from '../../harness/core/faults/fault.ts'
-import { readParameter } from '../../harness/core/plan/declaration.ts'
+import { readParameter, refuseIdle } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { FILES, filesOf } from './real-files.ts'
 
@@ -71,7 +71,10 @@ function isFailure(mishap: unknown): mishap is `fail-${string}` {
 function stepOf({ id, fault, hit }: AppliedFault): PortStep {
   const mishap = readParameter(fault, PARAMETERS, 'mishap')
   const place = { fault: id, nodes: hit, ...filesOf(fault) }
-  if (isFailure(mishap)) return { port: 'disk', do: mishap, ...place }
+  if (isFailure(mishap)) {
+    refuseIdle(fault, 'delayUs', `with the mishap ${mishap}`)
+    return { port: 'disk', do: mishap, ...place }
+  }
   const delayUs = readParameter(fault, PARAMETERS, 'delayUs')
   const call = mishap === 'slow-read' ? 'read' : 'write'
   return { port: 'disk', do: 'slow', ...place, delayUs, ...(mishap !== 'slow' && { call }) }

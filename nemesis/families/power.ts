@@ -4,7 +4,7 @@
  */
 
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
-import { readParameter } from '../../harness/core/plan/declaration.ts'
+import { readParameter, refuseIdle } from '../../harness/core/plan/declaration.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { CRASH } from './kill.ts'
 import { drawSeed, SEED, seedOf } from './real-files.ts'
@@ -37,5 +37,7 @@ export const power: BuiltInFamily = {
 
 function tearOf(applied: AppliedFault): { readonly tornSeed?: number } {
   const { fault } = applied
-  return 'torn' in fault.parameters && readParameter(fault, PARAMETERS, 'torn') ? { tornSeed: seedOf(applied) } : {}
+  if ('torn' in fault.parameters && readParameter(fault, PARAMETERS, 'torn')) return { tornSeed: seedOf(applied) }
+  refuseIdle(fault, 'seed', "without 'torn: true'")
+  return {}
 }

@@ -11,6 +11,7 @@ import {
   type FileLine,
   isNamed,
   type NodeChoice,
+  needsLeader,
   type PlanStep,
   WITHIN_NS,
 } from '../../harness/core/plan/step.ts'
@@ -24,15 +25,7 @@ import { type ActiveFault, isEnding, type PlanFaults } from './faults.ts'
 import { checkInstances } from './instances.ts'
 import { notingLostMajority } from './majority.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
-import {
-  type ChoiceContext,
-  candidatesOf,
-  chooseEach,
-  chooseNodes,
-  needsLeader,
-  PLAN_TARGET,
-  trueTarget,
-} from './node-choice.ts'
+import { type ChoiceContext, candidatesOf, chooseEach, chooseNodes, PLAN_TARGET, trueTarget } from './node-choice.ts'
 import { ACTIVE_MAX, type Scope } from './scope.ts'
 import { type StepLog, seconds } from './step-log.ts'
 import { withTrap } from './traps.ts'
@@ -61,8 +54,14 @@ export type Stage = {
   readonly isRehearsal: boolean
 }
 
-/** `dueNs` is the time at which the step's action should begin. */
-export type Due = { readonly step: PlanStep; readonly scope: Scope; readonly dueNs: number }
+export type Due = {
+  readonly step: PlanStep
+  readonly scope: Scope
+  /** The time at which the step's action should begin. */
+  readonly dueNs: number
+  /** If the next step must not wait for a slow injection, this group carries it out. */
+  readonly background?: TaskGroup | undefined
+}
 
 type ScopedContext = ChoiceContext & { readonly names: Scope }
 
@@ -184,7 +183,7 @@ export function* inject(
   tryFamily(() => [family.apply(applied), family.verify(applied), family.heal(applied)])
   yield* faults.awaitProcesses(family, hit)
   const origin = due.scope.originOf(due.step)
-  return yield* faults.inject({
+  const injection = {
     origin,
     text: text ?? (action.do === 'cut' ? cutText(action, sides) : actionText(action)),
     family,
@@ -196,7 +195,8 @@ export function* inject(
     waitedNs,
     flapNs: action.flapNs,
     held: trap?.held,
-  })
+  }
+  return yield* faults.inject(injection, due.background)
 }
 
 function verbOf(action: FaultAction): string {

@@ -17,6 +17,7 @@ import {
   performAll,
   recordMeasured,
   recordOf,
+  takesTime,
 } from '../tasks/fault-steps.ts'
 import type { Origin } from './scope.ts'
 import type { StepLog } from './step-log.ts'
@@ -112,9 +113,12 @@ export class PlanFaults {
     if (family.needs.includes('process')) yield* this.#bell.until(() => !this.active.some(isInTheWay))
   }
 
-  /** Injects the fault and waits until it is active. For exact replay, first yield `{ ask: 'turn' }` to get a unique timestamp. */
-  *inject(injection: Injection): Task<ActiveFault> {
-    const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs, held } = injection
+  /**
+   * Injects the fault and waits until it is active. With `background`, an injection that takes time only begins here, and continues in
+   * that group. For exact replay, first yield `{ ask: 'turn' }` to get a unique timestamp.
+   */
+  *inject(injection: Injection, background?: TaskGroup): Task<ActiveFault> {
+    const { family, label, applied } = injection
     const steps = family.apply(applied)
     const hit = nodesHit(steps, applied.hit, applied.nodes, family)
     const beganNs = this.#host.nowNs()
@@ -130,6 +134,15 @@ export class PlanFaults {
     this.#active.add(fault)
     this.injected.push(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
+    const applying = this.#apply(fault, steps, order)
+    // An upgrade has a single step, which replaces a container.
+    if (background !== undefined && (takesTime(steps) || family.needs.includes('version'))) background.spawn(applying)
+    else yield* applying
+    return fault
+  }
+
+  *#apply(fault: ActiveFault, steps: readonly FaultStep[], order: number): Task {
+    const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs, held, hit, beganNs } = fault
     const measured = yield* this.#perform(fault, steps)
     const doneNs = this.#host.nowNs()
     const detail = appliedDetail(steps, [beganNs, doneNs], applied.hit, hit)
@@ -155,7 +168,6 @@ export class PlanFaults {
     )
     fault.state = 'measuring'
     this.#measurements.spawn(this.#confirm(fault, measured))
-    return fault
   }
 
   /**
@@ -168,7 +180,7 @@ export class PlanFaults {
     const flaps: Flaps = { count: 1, confirmed: 0 }
     const measuring = new TaskGroup(this.#host)
     let isOnTime = true
-    yield* this.#bell.until(() => fault.state !== 'measuring')
+    yield* this.#bell.until(() => !isBusy(fault))
     flaps.confirmed += Number(fault.isConfirmed)
     for (let turn = 1; fault.beganNs + turn * flapNs < endNs; turn++) {
       const dueNs = fault.beganNs + turn * flapNs
@@ -191,12 +203,11 @@ export class PlanFaults {
 
   /** Heals the fault unless another step has. `step` is absent for the heal at the end of the run. */
   *heal(fault: ActiveFault, step?: { readonly origin: Origin; readonly plannedNs: number; isOver(): boolean }): Task {
-    const isBusy = (): boolean => fault.state === 'acting' || fault.state === 'measuring'
     fault.isHealDue = true
     do {
-      yield* this.#bell.until(() => !isBusy())
+      yield* this.#bell.until(() => !isBusy(fault))
       if (step !== undefined && !isEnding(fault)) yield { ask: 'turn' }
-    } while (isBusy())
+    } while (isBusy(fault))
     if (step?.isOver() === true) return
     if (isEnding(fault)) {
       yield* this.#bell.until(() => fault.state === 'healed')
@@ -322,6 +333,10 @@ function outputOf({ needs }: FaultFamily, measured: Measured): string {
   const byNode = measured.find((each) => each?.holds === false)?.detail
   if (!needs.includes('inside') || typeof byNode !== 'object' || byNode === null) return ''
   return ` (${[...new Set(Object.values(byNode))].join('; ')})`
+}
+
+function isBusy({ state }: ActiveFault): boolean {
+  return state === 'acting' || state === 'measuring'
 }
 
 export function isEnding({ state }: ActiveFault): boolean {

@@ -9,6 +9,7 @@ import {
   IT,
   NODE_WORDS,
   type NodeAction,
+  needsLeader,
   type PlanStep,
   STEPS_MAX,
   type StepOutcome,
@@ -24,7 +25,7 @@ import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
 import { notingLostMajority } from './majority.ts'
 import { Missed, Mistake, noLeaders, RunEnded } from './mistake.ts'
-import { candidatesOf, needsLeader } from './node-choice.ts'
+import { candidatesOf } from './node-choice.ts'
 import { runScript } from './run-script.ts'
 import type { Scope } from './scope.ts'
 import { injectAll } from './sides.ts'
@@ -102,7 +103,7 @@ export class Interpreter {
     this.hasEndlessStep ||= isEndless
     const branch = scope.branch(step)
     const group = branch.isEndless ? this.endless : this.background
-    // A background fault that is due now is injected before the next step, so that step can refer to it by name.
+    // A background fault that is due now chooses its nodes and begins before the next step, which may refer to it by name.
     if (isImmediateFault(step)) return yield* this.#noteMiss(step, scope, this.#schedule(step, scope, group))
     group.spawn(dropResult(this.#noteMiss(step, branch, this.#schedule(step, branch))))
     return this.#outcome([])
@@ -286,11 +287,14 @@ export class Interpreter {
       case 'heal':
         return this.#finish(due, yield* heal(stage, action.what, due))
       case 'steps':
+        // The group's own steps count their times from its start, so none of them would notice that it is late.
+        if ((step.atNs ?? step.everyNs) !== undefined && !stage.isOver())
+          stage.log.checkTime(scope.originOf(step), 'the group of steps', stage.host.nowNs(), dueNs)
         return yield* this.#runGroup(action.bodies, due)
       case 'fault':
       case 'cut': {
         if (isSkipped(step, scope)) return yield* this.#pretend(action, due, lasting)
-        const injection = injectAll(stage, action, due)
+        const injection = injectAll(stage, action, { ...due, background: step.isBackground && lasting })
         const injected = yield* scope.trap?.releaseAfter(injection) ?? injection
         const [nodes, faults] = [injected[0]?.applied.hit ?? [], injected.map(({ label }) => label.fault)]
         scope.noteInjected({ nodes, faults })

@@ -27,14 +27,6 @@ export type ChoiceContext = ClusterShape & {
 /** The nodes that a word such as `follower` may mean, and how many of them it selects. */
 type Pool = { readonly among: readonly string[]; readonly count: number | 'all' }
 
-export function needsLeader(choice: NodeChoice | undefined, names: Names): boolean {
-  if (choice === undefined) return false
-  if (typeof choice === 'string')
-    return names.get(choice) === undefined && ['leader', 'follower', 'followers'].includes(choice)
-  if ('role' in choice) return needsLeader(choice.role, names) || needsLeader(choice.not, names)
-  return choice.some((each) => needsLeader(each, names))
-}
-
 /**
  * Returns the chosen nodes in the order of the cluster, or undefined if too few nodes have the role now. A choice avoids the nodes
  * in `taken` if it can. Throws Mistake for an unknown word.

@@ -73,6 +73,11 @@ export function recordMeasured(label: FaultLabel, nodes: readonly string[], meas
   return recordOf(label, isConfirmed(measured) ? 'verified' : 'impugned', nodes, details)
 }
 
+/** Returns true if these steps wait for a server, a command or a time, so that they may last for seconds. */
+export function takesTime(steps: readonly FaultStep[]): boolean {
+  return steps.some((step) => ('port' in step ? SLOW_PORTS.includes(step.port) : step.do !== 'measure'))
+}
+
 /**
  * Returns the detail of a fault's `applied` op. The op is recorded after the injection, so the detail says when a slow one
  * began. It also lists the chosen nodes if the fault hit others, because a plan that replays the run must choose the same ones.
@@ -83,8 +88,7 @@ export function appliedDetail(
   chosen: readonly string[],
   hit: readonly string[],
 ): AppliedDetail | null {
-  const waits = steps.some((step) => ('port' in step ? SLOW_PORTS.includes(step.port) : step.do !== 'measure'))
   const differs = chosen.join() !== hit.join()
-  const began = waits ? { beganNs } : doneNs > beganNs && { firstStepNs: beganNs }
+  const began = takesTime(steps) ? { beganNs } : doneNs > beganNs && { firstStepNs: beganNs }
   return began || differs ? { ...began, ...(differs && { chosen }) } : null
 }

@@ -85,3 +85,12 @@ export function readParameter<Declared extends DeclaredParameters, Name extends 
   const message = `a fault of the family '${type}' ${needsText(name, parameter, value)}`
   throw new PluginError('FAULT_PARAMETERS', message, { hint: parameter.help, facts: { type, parameters } })
 }
+
+/** Throws PluginError FAULT_PARAMETERS if the fault has a value other than 0 for a parameter that has no effect `when`. */
+export function refuseIdle({ type, parameters }: Fault, name: string, when: string): void {
+  if (!parameters[name]) return
+  throw new PluginError('FAULT_PARAMETERS', `'${shortName(name)}' of '${type}' has no effect ${when}`, {
+    hint: `Remove '${shortName(name)}'.`,
+    facts: { type, parameters },
+  })
+}

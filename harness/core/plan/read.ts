@@ -6,7 +6,7 @@ import { NAME, PLAN_KEYS, STEP_KEYS, VERBS } from './grammar.ts'
 import type { Vocabulary } from './parameters.ts'
 import { hasExactKey, readAction, refuseOtherKeys, verbOf } from './read-action.ts'
 import { readTrigger } from './read-trigger.ts'
-import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, type PlanStep } from './step.ts'
+import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, needsLeader, type PlanStep } from './step.ts'
 import { type PlaceOf, Written } from './written.ts'
 
 /** Editors read `$schema` from a JSON file. */
@@ -86,8 +86,22 @@ function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
   if (hasExactKey(step, vocabulary)) return madeExact(readStep(step.without('exact'), vocabulary), step.at('exact'))
   const read: PlanStep = { action: readActionOrGroup(step, vocabulary), ...placed(step), ...readTiming(step) }
   refuseContradictions(step, read)
+  if (step.has('within') && read.when === undefined && !mayWait(read.action))
+    throw step
+      .at('within')
+      .mistake(
+        "'within' limits the wait for an event, a leader or a node, but this step has no such wait",
+        'Remove it, or move it to the step that waits. It limits neither a command nor a group of steps.',
+      )
   const isEndless = read.everyNs !== undefined && read.times === undefined && read.duringNs === undefined
   return isEndless ? { ...read, times: 'forever' } : read
+}
+
+function mayWait(action: Action): boolean {
+  if (action.do === 'wait' || action.do === 'steps') return false
+  if (action.do === 'cut') return needsLeader([action.from, action.to])
+  if (action.do === 'heal') return needsLeader(action.what)
+  return (action.do !== 'fault' && action.do !== 'choose') || needsLeader(action.nodes)
 }
 
 function madeExact(step: PlanStep, exact: Written): PlanStep {

@@ -226,3 +226,12 @@ export const WITHIN_NS = 30_000_000_000
 export const SETTLE_NS = 5_000_000_000
 /** A run executes at most this many steps, so that a loop that never stops ends. */
 export const STEPS_MAX = 100_000
+
+/** Returns true if only the leader's name can resolve this choice. `names` has the nodes that steps have named with `as`. */
+export function needsLeader(choice: NodeChoice | undefined, names?: { get(name: string): unknown }): boolean {
+  if (choice === undefined) return false
+  if (typeof choice === 'string')
+    return names?.get(choice) === undefined && ['leader', 'follower', 'followers'].includes(choice)
+  if ('role' in choice) return needsLeader(choice.role, names) || needsLeader(choice.not, names)
+  return choice.some((each) => needsLeader(each, names))
+}

@@ -3,12 +3,13 @@ import { isPlan, plan } from '../../../harness/contracts/plan.ts'
 import { AsyncHost } from '../../../harness/run/drive/async-host.ts'
 import { cut } from '../../../nemesis/families/cut.ts'
 import { hold } from '../../../nemesis/families/hold.ts'
+import { exec } from '../../../nemesis/families/inside-mishaps.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { rehearse } from '../../../nemesis/interpreter/rehearse.ts'
 import { PlanRunner } from '../../../nemesis/interpreter/runner.ts'
 
 export const NODES = ['n1', 'n2', 'n3']
-export const family = (type) => [...FAULT_FAMILIES, cut, hold].find((each) => each.type === type)
+export const family = (type) => [...FAULT_FAMILIES, cut, hold, exec].find((each) => each.type === type)
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 

@@ -145,3 +145,54 @@ describe('the verdict on a plan', () => {
     })
   })
 })
+
+describe('a slow step in the background', () => {
+  const command = { exec: 'follower', command: 'sleep 6', background: true, as: 'busy' }
+  const options = { takesMs: { run: 6_000 } }
+
+  it('lets the next step hit its node while its command runs, and the run waits for its end', async () => {
+    const { done, verdict, endMs } = await staged([command, { after: '500ms', pause: 'busy', for: '1s' }], options)
+    const node = done[0].split(' ')[2]
+    expect(done).toEqual([`0 run ${node}`, `500 pause ${node}`, `1500 resume ${node}`])
+    expect({ verdict, endMs }).toEqual({ verdict: 'valid', endMs: 11_000 })
+  })
+
+  it('does not hold up the next step with the waits between its restarts', async () => {
+    const storm = { 'restart-storm': 'n1', rounds: 2, down: '1s', up: '1s', for: '5s', background: true }
+    const { done } = await staged([storm, { after: '500ms', pause: 'n2' }])
+    expect([done[1], done.at(-1)]).toEqual(['500 pause n2', '5000 start n1'])
+  })
+
+  it('flaps only after its first injection has ended', async () => {
+    const { done } = await staged([{ ...command, exec: 'n1', flap: '1s', for: '3s' }], { takesMs: { run: 2_500 } })
+    expect(done).toEqual(['0 run n1', '2500 run n1'])
+  })
+})
+
+describe('a group of steps', () => {
+  it('makes the run unknown if it begins too late for its `at`', async () => {
+    const steps = [
+      { exec: 'n1', command: 'sleep 6' },
+      { at: '1s', steps: [{ pause: 'n2', for: '1s' }] },
+    ]
+    const { verdict, reason } = await staged(steps, { takesMs: { run: 6_000 } })
+    expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('was due at 1 s and began 5 s late')])
+  })
+
+  it('is refused if its rounds cannot keep its `every`', async () => {
+    const steps = [{ every: '1s', times: 3, steps: [{ pause: 'n2', for: '4s' }] }]
+    await expect(staged(steps)).rejects.toThrow('the group of steps was due at 1 s')
+  })
+})
+
+describe('a key that would have no effect', () => {
+  it.each([
+    [{ exec: 'n1', command: 'sleep 6', within: '1s' }, 'has no such wait'],
+    [{ steps: [{ kill: 'leader' }], within: '1s' }, 'has no such wait'],
+    [{ disk: 'n1', mishap: 'fail-sync', delay: '1s' }, "'delay' of 'disk' has no effect"],
+    [{ power: 'n1', seed: 7 }, "'seed' of 'power' has no effect"],
+    [{ 'bit-flip': 'n1', truncate: 7, records: 3 }, "'records' of 'bit-flip' has no effect"],
+  ])('is refused in %j', async (step, message) => {
+    await expect(staged([step])).rejects.toThrow(message)
+  })
+})

@@ -65,13 +65,10 @@ const { step } = fc.letrec((tie) => ({
     some({ do: constant('steps'), bodies: fc.array(fc.array(tie('step'), { maxLength: 2 }), { maxLength: 3 }) }),
   ),
   step: merged(
-    some(
-      { action: tie('action') },
-      { atNs: ns, afterNs: ns, withinNs: ns, toleranceNs: ns, isBackground: constant(true) },
-    ),
+    some({ action: tie('action') }, { atNs: ns, afterNs: ns, toleranceNs: ns, isBackground: constant(true) }),
     oneof(
       some({}, { times: constantFrom(3, 'forever') }),
-      some({ when: trigger }, { duringNs: ns, as: constantFrom('old', 'null') }),
+      some({ when: trigger }, { withinNs: ns, duringNs: ns, as: constantFrom('old', 'null') }),
       some({ everyNs: constant(Number.MAX_SAFE_INTEGER), times: constant(2) }),
     ),
   ),
