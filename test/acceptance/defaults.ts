@@ -11,16 +11,11 @@ function allFaultsWithEverySeed(out) {
     mkdirSync(folder)
     const { status, record } = recorded(`run --system raft-kv --nemesis all --seed ${i + 1}`, folder)
     rmSync(folder, { recursive: true, force: true })
-    return {
-      seed: i + 1,
-      isValid: status === 0 && record.verdict === 'valid',
-      isRetried: record.scenario.storedSchedule,
-    }
+    return { seed: i + 1, isValid: status === 0 && record.verdict === 'valid' }
   })
   const notValid = runs.filter(({ isValid }) => !isValid).map(({ seed }) => seed)
-  const startedAgain = runs.filter(({ isRetried }) => isRetried).length
   return {
-    figures: { seeds: SEEDS, valid: SEEDS - notValid.length, startedAgain, notValid },
+    figures: { seeds: SEEDS, valid: SEEDS - notValid.length, notValid },
     met: notValid.length === 0,
   }
 }

@@ -16,16 +16,14 @@ describe.each(['wall-jump', 'wall-drift', 'wall-strobe', 'clock', 'clock-jump'])
     new Set(family.apply({ id: 0, fault, hit: NODES, nodes: NODES }).map(({ nodes, ...step }) => JSON.stringify(step)))
       .size
 
-  it('give each container another amount, and all simulated nodes the same', () => {
-    expect(new Set(drawn({ isReal: true }, 'all').map(amountsOf))).toEqual(new Set([5]))
-    expect(new Set(drawn({}, 'all').map(amountsOf))).toEqual(new Set([1]))
+  it('give each node another amount', () => {
+    expect(new Set(drawn({}, 'all').map(amountsOf))).toEqual(new Set([5]))
   })
 
-  it('hit the leader of containers at every second turn, if there is one', () => {
+  it('hit the leader at every second turn, if there is one', () => {
     const seconds = (facts) => new Set(drawn(facts).flatMap(({ target }, turn) => (turn % 2 === 1 ? target : [])))
-    expect(seconds({ isReal: true })).toEqual(new Set(['leader']))
-    expect(seconds({ isReal: true, hasLeader: false })).not.toContain('leader')
-    expect(seconds({}).size).toBeGreaterThan(1)
+    expect(seconds({})).toEqual(new Set(['leader']))
+    expect(seconds({ hasLeader: false })).not.toContain('leader')
   })
 })
 

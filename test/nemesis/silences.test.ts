@@ -51,28 +51,26 @@ describe('a fault on the leader', () => {
 })
 
 describe('a random fault on the leader', () => {
-  const first = (family, isReal, seed = 1) =>
+  const first = (family, seed = 1) =>
     planFaults(scenarioFromOptions({ time: '20s' }, seed), [{ family, target: 'leader' }], {
       hasLeader: true,
       failsOver: true,
-      isReal,
     })[0]
-  const waits = (family, isReal) => first(family, isReal).awaitsFailoverNs !== undefined
+  const waits = (family) => first(family).awaitsFailoverNs !== undefined
 
-  it('waits for the election on a real cluster if it silences the leader', () => {
+  it('waits for the election if it silences the leader', () => {
     const families = [faultFamily('power'), renamed(faultFamily('pause')), faultFamily('cpu')]
-    expect(families.map((family) => waits(family, true))).toEqual([true, true, false])
+    expect(families.map((family) => waits(family))).toEqual([true, true, false])
   })
 
-  it('waits in the simulator only if its family always did, or opts in', () => {
-    const pause = faultFamily('pause')
-    const families = [pause, faultFamily('power'), renamed(pause), renamed(pause, { awaitsFailover: true })]
-    expect(families.map((family) => waits(family, false))).toEqual([true, false, false, true])
+  it('also waits if its family opts in', () => {
+    const cpu = faultFamily('cpu')
+    expect([renamed(cpu), renamed(cpu, { awaitsFailover: true })].map(waits)).toEqual([false, true])
   })
 
   it('cuts both directions at first, under any name', () => {
     const mine = renamed(faultFamily('partition'))
-    const directions = Array.from({ length: 20 }, (_, seed) => first(mine, true, seed).fault.parameters.direction)
+    const directions = Array.from({ length: 20 }, (_, seed) => first(mine, seed).fault.parameters.direction)
     expect(new Set(directions)).toEqual(new Set(['both']))
   })
 })

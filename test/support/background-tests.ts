@@ -15,7 +15,7 @@ export const BACKGROUND_TESTS: readonly string[] = [
   'harness/cli/{same-verdict,search-limits,stored-kinds}',
   'harness/cli/check-{excerpts,foreign-transactions,kafka,page,reads-once,stored-tests,transactions}',
   'harness/contracts/plan',
-  'harness/execute/{recheck,retry-missed,try-risks}',
+  'harness/execute/{recheck,try-risks}',
   'harness/execute/guarantees/{run-forms,simulated-attempts}',
   'harness/generator/*',
   'harness/run/{written-plan,store/earlier-records,attempt/closing-reads,attempt/stall}',

@@ -200,7 +200,7 @@ const INSTALLATION = [
   [
     '`ordeal run --system raft-kv --nemesis all`',
     'defaults-all-faults-100-seeds',
-    ([run]) => `valid in ${run.valid} of ${run.seeds} seeds, of which ${run.startedAgain} started again`,
+    ([run]) => `valid in ${run.valid} of ${run.seeds} seeds`,
   ],
   ['etcd, RabbitMQ and Kafka with no other option', 'defaults-etcd defaults-rabbitmq defaults-kafka', valid],
   [

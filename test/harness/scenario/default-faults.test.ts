@@ -33,29 +33,28 @@ describe('the default faults', () => {
     expect(restarts({ system: 'own', ownSystems: [system] })).toBe(expected)
   })
 
-  it('have no such restart in a short run, in the simulator, or on attached containers', () => {
+  it('have no such restart in a short run, or on attached containers', () => {
     expect(restarts({ system: 'etcd' })).toBe(true)
     expect(restarts({ system: 'etcd', time: '20s' })).toBe(false)
-    expect(restarts({ system: 'raft-kv' })).toBe(false)
+    expect(restarts({ system: 'raft-kv' })).toBe(true)
     expect(restarts({ system: 'etcd' }, { attached: { containers: ['a', 'b', 'c'] } })).toBe(false)
   })
 
   it.each(['etcd', 'raft-kv'])('kill and pause a single node of %s', (system) => {
-    const types = scheduleOf({ system, nodes: '1' }, 1, { isReal: system === 'etcd' }).map(({ fault }) => fault.type)
+    const types = scheduleOf({ system, nodes: '1' }, 1).map(({ fault }) => fault.type)
     expect(new Set(types)).toEqual(new Set(['kill', 'pause']))
   })
 
   it.each([
-    ['3', true, false],
-    ['5', true, true],
-    ['3', false, true],
-  ])('on %s nodes (real: %s) let a partition overlap a kill: %s', (nodes, isReal, expected) => {
-    const faults = scheduleOf({ system: 'etcd', nodes, time: '5m' }, 1, { isReal })
+    ['3', false],
+    ['5', true],
+  ])('on %s nodes let a partition overlap a kill: %s', (nodes, expected) => {
+    const faults = scheduleOf({ system: 'etcd', nodes, time: '5m' }, 1)
     expect(faults.some(({ atNs, durationNs }, i) => faults[i + 1]?.atNs < atNs + durationNs)).toBe(expected)
   })
 
-  it('include a long partition for a real election whose leader is unknown', () => {
-    const faults = scheduleOf({ system: 'etcd', time: '25s' }, 1, { isReal: true, isElection: true })
+  it('include a long partition for an election whose leader is unknown', () => {
+    const faults = scheduleOf({ system: 'etcd', time: '25s' }, 1, { isElection: true })
     expect(faults.find(({ fault }) => fault.type === 'partition').durationNs).toBe(6e9)
   })
 
@@ -63,12 +62,10 @@ describe('the default faults', () => {
     for (let seed = 1; seed <= 50; seed++) {
       const scenario = scenarioFromOptions({ system: 'etcd', time: '30s' }, seed)
       const requests = scenario.nemeses.map(({ family, target }) => ({ family: faultFamily(family), target }))
-      const planned = (some, isReal) => planFaults(scenario, some, { hasLeader: true, failsOver: true, isReal })
-      const [first, second, restart, next] = planned(requests, true)
+      const [first, second, restart, next] = planFaults(scenario, requests, { hasLeader: true, failsOver: true })
       expect([first, second, restart].map(({ fault }) => fault.target)).toEqual(['leader', 'leader', 'all'])
       expect(restart).toMatchObject({ id: 2, fault: { type: 'kill' }, awaitsRecoveryNs: expect.any(Number) })
       expect(next?.atNs ?? Infinity).toBeGreaterThan(restart.atNs + restart.durationNs)
-      expect(planned(requests, false)).toEqual(planned(requests.slice(0, 2), false))
     }
   })
 })

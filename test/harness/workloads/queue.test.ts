@@ -96,15 +96,12 @@ describe('the final drain', () => {
     expect(new Set(operations.map(({ worker }) => worker)).size).toBe(WORKERS.length)
   })
 
-  it.each([
-    ['only one client of each node on a real cluster', { faultChanges: () => 0 }, [0, 1]],
-    ['all clients in the closing phase of a simulation', { readers: 2 }, WORKERS],
-  ])('has %s', (_, more, expected) => {
-    const context = { ...CONTEXT, nodes: 2, patienceNs: 60e9, ...more }
+  it('has only one client of each node', () => {
+    const context = { ...CONTEXT, nodes: 2, patienceNs: 60e9 }
     const { operations } = simulate(queue.finalGenerator(context), {
       workers: WORKERS,
       outcome: () => drained([], 0, 0),
     })
-    expect([...new Set(operations.map(({ worker }) => worker))]).toEqual(expected)
+    expect([...new Set(operations.map(({ worker }) => worker))]).toEqual([0, 1])
   })
 })
