@@ -27,8 +27,10 @@ export type WatchedEvent = {
   readonly trap?: number
   /** The thread that waits at a held line. */
   readonly thread?: ServerThread
-  /** A start or an exit has this if the engine starts the server again by itself. */
+  /** A start or an exit has this if the engine or a supervisor starts the server again by itself. */
   readonly hasRestartPolicy?: true
+  /** An exit has this if the node went on running, and a supervisor inside it started the server again. */
+  readonly isInside?: true
   /** Returns true if a membership change may have taken the node's vote by the time of this exit. Call it late, since that is known only afterwards. */
   readonly wasNonVoter?: () => boolean
   readonly ending?: ExitDetails

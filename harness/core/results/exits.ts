@@ -5,7 +5,7 @@ export const EXCUSES = {
   clock: 'after a fault of its monotonic clock',
   membership: 'after a change of its membership',
   partition: 'after a partition or a pause, which the system allows',
-  command: 'under a fault that runs a command, and heals by starting the server',
+  command: 'after a command that ordeal ran on its node',
   application: 'as an application with a restart policy',
   starting: 'while starting, with a restart policy',
   bystander: 'as a service that the servers do not need',

@@ -15,16 +15,20 @@ export type Life = {
   readonly reportedNs: number
   /** When the node last served a request, in this life or an earlier one. It is absent if that cannot be observed. */
   readonly servedNs: number | undefined
+  /** The node went on running, and a supervisor inside it started the server again. */
+  readonly isInside?: true
   nextStartNs?: number
 }
 
-type Action = { readonly beganNs: number; readonly doneNs: number }
+export type Action = { readonly beganNs: number; readonly doneNs: number }
 
 /** With `repeats`, the fault explains every exit while it is in force, and otherwise only one. */
 type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; readonly repeats: boolean; toNs: number }
 
 /** A node that still serves this long after a fault has survived it. */
-const SURVIVED_NS = 5e9
+export const SURVIVED_NS = 5e9
+/** A real node that no client calls any more has survived a fault after this time. */
+const LONG_AGO_NS = 2 * AFTERMATH_NS
 
 /** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
 export class Causes {
@@ -32,6 +36,8 @@ export class Causes {
   readonly #rules: { readonly isReal: boolean; readonly exitsWhenCutOff: boolean }
   readonly #kills: Action[] = []
   readonly #upgrades: Action[] = []
+  /** The commands that a plan or a fault ran on the node. One may ask a supervisor to restart the server. */
+  readonly #commands: Action[] = []
   readonly #strains = new Set<Strain>()
   readonly #inForce = new Map<string, Strain>()
   /** When a user's fault ran its first command on the node. The step `exec` of a plan has no heal, and uses another port. */
@@ -46,7 +52,8 @@ export class Causes {
   note(step: PortStep, action: Action): void {
     const isHit = 'nodes' in step && step.nodes.includes(this.#node)
     if (isHit) this.#noteKill(step, action)
-    const isOfProcess = step.do === 'kill-named' || step.do === 'start'
+    const isReplaced = step.port === 'data' && step.do !== 'backup'
+    const isOfProcess = step.do === 'kill-named' || step.do === 'start' || isReplaced
     const id = isOfProcess ? 'process' : `${step.port} ${'fault' in step && step.fault}`
     const excuse = this.#excuseOf(step, isHit)
     const earlier = this.#inForce.get(id)
@@ -58,13 +65,14 @@ export class Causes {
     const repeats = excuse === 'partition' || (this.#rules.isReal && /^(fail|fill)/.test(step.do))
     const strain = { excuse, fromNs: action.beganNs, repeats, toNs: Infinity }
     this.#strains.add(strain)
-    // Damage outlasts its fault, because a server may read the damaged part at any later time.
-    if (excuse !== 'data') this.#inForce.set(id, strain)
+    // A server may read a damaged part at any later time, whereas it meets a wiped or older folder when it starts and rejoins.
+    if (excuse !== 'data' || isReplaced) this.#inForce.set(id, strain)
   }
 
   #noteKill(step: PortStep, action: Action): void {
     if (step.port === 'version') this.#upgrades.push(action)
     if (step.port === 'exec') this.#commandNs ??= action.beganNs
+    if (step.do === 'run') this.#commands.push(action)
     const kills = step.do === 'kill' || step.do === 'power' || step.port === 'shutdown'
     if (kills) this.#kills.push(action)
     this.#isKilled ||= kills || step.do === 'kill-named'
@@ -91,7 +99,7 @@ export class Causes {
 
   /** Returns what explains the end of this life, and uses that cause up. The lives must come in order. */
   take(life: Life): Excuse | 'kill' | undefined {
-    const { startNs, exitNs, reportedNs, servedNs, nextStartNs = Infinity } = life
+    const { startNs, exitNs, reportedNs, nextStartNs = Infinity } = life
     // A kill can end only the life that it met, however late that is reported. A kill of a dead server explains nothing.
     while (this.#kills[0] !== undefined && this.#kills[0].doneNs <= startNs && this.#kills[0].doneNs < exitNs)
       this.#kills.shift()
@@ -102,11 +110,17 @@ export class Causes {
     for (const strain of [...this.#strains].sort((a, b) => a.toNs - b.toNs)) {
       const { excuse, fromNs, toNs, repeats } = strain
       if (fromNs > reportedNs) continue
-      const isSlow = servedNs === undefined || (this.#rules.isReal && (excuse === 'disk' || excuse === 'partition'))
-      const isOver = (servedNs ?? exitNs) > toNs + (isSlow ? AFTERMATH_NS : SURVIVED_NS)
       if (!repeats || exitNs > toNs) this.#strains.delete(strain)
-      if (!isOver) return excuse
+      if (!this.#isOver(strain, life)) return excuse
     }
-    return undefined
+    const isAsked = ({ beganNs, doneNs }: Action) => beganNs <= reportedNs && exitNs <= doneNs + SURVIVED_NS
+    return life.isInside && this.#commands.some(isAsked) ? 'command' : undefined
+  }
+
+  #isOver({ excuse, toNs }: Strain, { exitNs, servedNs }: Life): boolean {
+    const { isReal } = this.#rules
+    const isSlow = servedNs === undefined || excuse === 'data' || (isReal && ['disk', 'partition'].includes(excuse))
+    if (isReal && exitNs > toNs + LONG_AGO_NS) return true
+    return (servedNs ?? exitNs) > toNs + (isSlow ? AFTERMATH_NS : SURVIVED_NS)
   }
 }

@@ -72,7 +72,8 @@ function exitDoubt(exits: readonly Exit[], logs: string | undefined): Doubt {
   const how = first.ending?.how === undefined ? '' : ` with ${first.ending.how}`
   const ended =
     first.reportedNs < 0 ? `${how} before the history began` : ` at ${(first.exitNs / 1e9).toFixed(1)} s${how}`
-  const sentence = `${first.node} exited${often}${ended}, and no fault explains that`
+  const revived = first.isInside ? ' and was restarted inside its node' : ''
+  const sentence = `${first.node} exited${often}${ended}${revived}, and no fault explains that`
   return { ...because('unexpected-exit', sentence, first.wasCutOff ? IF_BY_DESIGN : undefined), ...logOf(first, logs) }
 }
 

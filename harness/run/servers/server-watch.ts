@@ -10,18 +10,22 @@ import { RECOVERY_MS } from '../../core/defaults.ts'
 import { type FaultPhaseValue, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { Excuse } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
-import { isApplication, type WatchedServers } from './applications.ts'
+import { type Absence, Absences } from './absences.ts'
+import { isApplication, isUnneeded, needsOf, type WatchedServers } from './applications.ts'
 import { type CaughtUp, catchUp } from './catch-up.ts'
 import { Causes, type Life } from './causes.ts'
 import { CrashWatch } from './crash-watch.ts'
 import { Restarts } from './restarts.ts'
 import { type Exit, type ServerFindings, serverFindings } from './server-findings.ts'
 
+/** `backNs` is the time at which the server was next ready. */
+type SeenLife = Life & WatchedEvent & { readonly wasServing: boolean; backNs?: number }
+
 type Server = {
   readonly causes: Causes
   /** The causes if the system declared `exitsWhenCutOff`. They only choose the advice for an exit without a cause. */
   readonly ifDeclared: Causes
-  readonly lives: (Life & WatchedEvent & { readonly wasServing: boolean })[]
+  readonly lives: SeenLife[]
   startNs: number
   servedNs: number | undefined
   /** This is false from a start until the server passes its test of readiness, if it is asked at all. */
@@ -36,6 +40,7 @@ export class ServerWatch {
   readonly restarts: Restarts = new Restarts()
   readonly #subject: WatchedServers
   readonly #servers: ReadonlyMap<string, Server>
+  readonly #absences: Absences
   readonly #crashes: CrashWatch | undefined
   /** This stays false if the cluster does not report exits. */
   #isWatching = false
@@ -48,6 +53,7 @@ export class ServerWatch {
     const rules = { isReal, exitsWhenCutOff: subject.system?.exitsWhenCutOff === true }
     const running = { startNs: -Infinity, servedNs: undefined, isReady: true }
     this.#subject = subject
+    this.#absences = new Absences(nodes)
     this.#crashes = isReal ? (crashes ?? new CrashWatch(subject, nodes)) : undefined
     const serverOf = (node: string): Server => ({
       causes: new Causes(node, rules),
@@ -59,9 +65,9 @@ export class ServerWatch {
   }
 
   begin(host: Host): void {
-    const { attached, maxOutageMs } = this.#subject.scenario
-    // Servers outside containers can be watched only by connecting ten times a second, which a run does not do unasked.
-    if (attached?.servers !== undefined && maxOutageMs === undefined) return
+    // Among a user's containers, another one may have a restart policy and need this one, so it matters when each is back.
+    const { attached } = this.#subject.scenario
+    const asksAll = this.#servers.size > 1 && attached !== undefined && attached.servers === undefined
     const watch = (on: 'start' | 'exit', note: (server: Server, event: WatchedEvent, timeNs: number) => void) =>
       host.watch?.({ on }, (event) => {
         const server = this.#servers.get(event.node)
@@ -71,8 +77,9 @@ export class ServerWatch {
       const last = server.lives.at(-1)
       if (last !== undefined) last.nextStartNs = timeNs
       server.startNs = timeNs
-      server.isReady = hasRestartPolicy !== true
-      if (!server.isReady) host.spawn(awaitReady(node, server))
+      server.isReady = hasRestartPolicy !== true && !asksAll
+      if (server.isReady) noteBack(server, timeNs)
+      else host.spawn(awaitReady(node, server, host))
     })
     this.#isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
       // A follower may refuse every request, so a node that passed its test of readiness is not starting for ever.
@@ -91,6 +98,7 @@ export class ServerWatch {
   /** The caller passes each action on the cluster, once it has returned. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
     this.restarts.note(step, beganNs)
+    this.#absences.note(step, { beganNs, doneNs })
     for (const { causes, ifDeclared } of this.#servers.values())
       for (const each of [causes, ifDeclared]) each.note(step, { beganNs, doneNs })
   }
@@ -144,7 +152,7 @@ export class ServerWatch {
 
   #explain({ causes, ifDeclared, lives }: Server, index: number): readonly Exit[] {
     const role = this.#subject.scenario.roles?.[index]
-    const always = role?.kind === 'bystander' || role?.needed === 'no' ? 'bystander' : undefined
+    const always = isUnneeded(role) ? 'bystander' : undefined
     const ofApplication = isApplication(this.#subject, role) ? 'application' : undefined
     // A server that a fault has brought down may also fail to start, until it has served again.
     let lasting: Excuse | undefined
@@ -152,19 +160,38 @@ export class ServerWatch {
       if (life.wasServing) lasting = undefined
       const fault = causes.take(life) ?? lasting
       if (fault !== 'kill') lasting = fault
-      const byPolicy = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
+      const allowed = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
+      const byPolicy = fault === undefined && allowed && this.#lackedSomething(life) ? allowed : undefined
       const cause = life.wasNonVoter?.() && fault !== 'kill' ? 'membership' : (fault ?? byPolicy ?? always)
       return { ...life, cause, wasCutOff: ifDeclared.take(life) === 'partition' }
     })
   }
+
+  /** Returns true if something that the node needs was away near the end of this life. */
+  #lackedSomething(life: SeenLife): boolean {
+    const needs = needsOf(this.#subject, [...this.#servers.keys()], life.node, life.isInside === true)
+    // A node that no client calls may still have been starting when the history began.
+    const uncalled = needs.needed.filter((node) => !needs.called.includes(node))
+    if (uncalled.length > 0 && life.servedNs === undefined && life.exitNs < START_NS) return true
+    const downs = [...this.#servers].flatMap(([node, { lives }]) =>
+      lives.map(({ exitNs, backNs }): Absence => ({ nodes: [node], fromNs: exitNs, toNs: backNs ?? Infinity })),
+    )
+    return this.#absences.explain(life, needs, downs)
+  }
+}
+
+function noteBack({ lives }: Server, timeNs: number): void {
+  for (const life of lives) life.backNs ??= timeNs
 }
 
 /** A request that names a node does not prove that it serves, because a client may turn to another node. So the node is asked too. */
-function* awaitReady(node: string, server: Server): Task {
+function* awaitReady(node: string, server: Server, host: Host): Task {
   const life = server.lives.length
   while (!server.isReady && life === server.lives.length) {
     yield { ask: 'wait', ms: READY_POLL_MS }
     const { failure } = yield { ask: 'answers', node }
-    if (life === server.lives.length) server.isReady = failure === undefined
+    if (life !== server.lives.length || failure !== undefined) continue
+    server.isReady = true
+    noteBack(server, host.nowNs())
   }
 }

@@ -13,6 +13,7 @@ const STEPS = {
   pause: on('process', 'pause'),
   hold: on('lines', 'hold', { fault: 0 }),
   free: on('lines', 'free', { fault: 0 }),
+  resumeOther: on('process', 'resume', { nodes: ['n2'] }),
   pauseOther: on('process', 'pause', { nodes: ['n2'] }),
   resume: on('process', 'resume'),
   power: on('process', 'power', { fault: 1 }),
@@ -37,17 +38,20 @@ const STEPS = {
 }
 
 /** Tells the watch a story about n1, one word a second. Capitals are events. An action returns after the events in its brackets. */
-function watchAfter(story, { scenario = {}, system = {}, event = {}, isReal = true } = {}) {
+function watchAfter(story, { scenario = {}, system = {}, event = {}, isReal = true, canWatch = true } = {}) {
   const log = new ServerWatch({ scenario, system, workload: { checkers: [] } }, ['n1', 'n2'], isReal)
   const [watchers, tasks] = [{}, []]
   let nowNs = 0
   log.begin({
     nowNs: () => nowNs,
     spawn: (task) => tasks.push(task),
-    watch: ({ on }, notify) => Boolean(Object.assign(watchers, { [on]: notify })),
+    watch: ({ on }, notify) => Boolean(Object.assign(watchers, { [on]: notify })) && canWatch,
   })
   const events = {
     EXIT: () => watchers.exit({ node: 'n1', ...event }),
+    INSIDE: () => watchers.exit({ node: 'n1', hasRestartPolicy: true, isInside: true }),
+    GONE: () => watchers.exit({ node: 'n2' }),
+    BACK: () => watchers.start({ node: 'n2' }),
     LEFT: () => watchers.exit({ node: 'n1', wasNonVoter: () => true }),
     UP: () => watchers.start({ node: 'n1', ...event }),
     OK: () => log.noteOp({ type: 'ok', process: 0, node: 'n1', time: nowNs }),
@@ -69,6 +73,7 @@ function watchAfter(story, { scenario = {}, system = {}, event = {}, isReal = tr
 const causes = (story, options) =>
   watchAfter(story, options)
     .end()
+    .filter(({ node }) => node === 'n1')
     .map(({ cause }) => cause ?? '?')
     .join(' ')
 
@@ -96,6 +101,9 @@ describe('the cause of an exit', () => {
       'OK kill[EXIT] wipe start[UP] EXIT UP EXIT UP OK EXIT',
       'kill data data ?',
     ],
+    ['is not a wipe that it has long survived', 'kill[EXIT] wipe start[UP] LATER OK EXIT', 'kill ?'],
+    ['is not a fault of long ago, even if no client has called it since', 'OK fill repair LATER LATER EXIT', '?'],
+    ['is a command that has just made its supervisor restart it', 'exec INSIDE UP LATER OK INSIDE', 'command ?'],
     ['is its monotonic clock', 'drift LATER OK EXIT', 'clock'],
     ['is not a clock that has long been right', 'drift steady LATER OK EXIT', '?'],
     [
@@ -150,13 +158,46 @@ describe('the cause of an exit', () => {
 describe('a restart policy', () => {
   const event = { hasRestartPolicy: true }
 
-  it('excuses a server until it is ready and has served', () => {
-    expect(causes('OK EXIT UP OK EXIT UP READY EXIT UP READY OK EXIT', { event })).toBe('? starting starting ?')
+  it.each([
+    ['a start while a peer is dead', 'OK GONE kill[EXIT] start[UP] EXIT UP READY EXIT', 'kill starting starting'],
+    ['a start while a peer is cut off', 'OK cut kill[EXIT] start[UP] EXIT', 'kill starting'],
+    ['no server that has served since its start', 'OK GONE EXIT UP READY OK EXIT', '? ?'],
+    ['no death in the recovery from a kill', 'OK kill[EXIT] start[UP] EXIT', 'kill ?'],
+    ['no start after the peer has come back', 'OK killOther[GONE] BACK kill[EXIT] start[UP] EXIT', 'kill ?'],
+  ])('of a server excuses %s', (_, story, expected) => {
+    expect(causes(story, { event })).toBe(expected)
+  })
+
+  const application = { role: 'api', application: true }
+  const withDatabase = { roles: [application, { role: 'db', clients: false }] }
+  it.each([
+    ['each exit while its database is dead', 'OK killOther[GONE] EXIT UP LATER EXIT', 'application application'],
+    ['an exit that is reported before that of the database', 'OK killOther[EXIT,GONE]', 'application'],
+    ['an exit just after its database has come back', 'OK pauseOther resumeOther OK EXIT', 'application'],
+    ['an exit after its own pause', 'OK pause resume EXIT', 'application'],
+    ['an exit while its database may still be starting', 'EXIT', 'application'],
+    ['no exit without a fault', 'OK EXIT', '?'],
+    ['no exit long after a fault', 'OK cut join LATER EXIT', '?'],
+    ['no death in the recovery from its own kill', 'OK GONE BACK OK kill[EXIT] start[UP] EXIT', 'kill ?'],
+  ])('of an application excuses %s', (_, story, expected) => {
+    expect(causes(story, { scenario: withDatabase, event })).toBe(expected)
+  })
+
+  it.each([
+    ['an application whose replica is away', [application, application]],
+    ['a server whose application is away', [{ role: 'db', application: false }, application]],
+    ['an application whose dashboard is away', [application, { role: 'ui', kind: 'bystander' }]],
+  ])('does not excuse the start of %s', (_, roles) => {
+    expect(causes('OK GONE cut kill[EXIT] start[UP] EXIT', { scenario: { roles }, event })).toBe('kill ?')
+  })
+
+  it('is like a supervisor inside the node, which may also follow a replica', () => {
+    const scenario = { roles: [application, application] }
+    expect([causes('OK GONE INSIDE', { scenario }), causes('OK INSIDE', { scenario })]).toEqual(['application', '?'])
   })
 
   it('is needed to excuse an application, but not a bystander', () => {
-    const scenario = { roles: [{ role: 'app', application: true }] }
-    expect([causes('OK EXIT', { scenario, event }), causes('OK EXIT', { scenario })]).toEqual(['application', '?'])
+    expect(causes('OK GONE EXIT', { scenario: withDatabase })).toBe('?')
     expect(causes('EXIT', { scenario: { roles: [{ role: 'ui', kind: 'bystander' }] } })).toBe('bystander')
   })
 
@@ -191,8 +232,12 @@ describe('the findings on servers', () => {
     expect(excused).toEqual({ results: [], exits, notChecked: [] })
   })
 
+  it('have the exit of a server outside containers', () => {
+    expect(causes('EXIT kill start[UP]', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })).toBe('?')
+  })
+
   it('say if exits could not be seen', () => {
-    const log = watchAfter('kill', { scenario: { attached: { servers: ['127.0.0.1:1'] } } })
+    const log = watchAfter('kill', { canWatch: false })
     expect(log.findings().notChecked).toEqual([expect.stringContaining('exited')])
   })
 

@@ -1,0 +1,96 @@
+/** Remembers when nodes were away from each other. Only then may a service exit, and leave the rest to its restart policy. */
+import type { PortName, PortStep } from '../../contracts/ports.ts'
+import { AFTERMATH_NS } from '../../core/results/exits.ts'
+import { type Action, type Life, SURVIVED_NS } from './causes.ts'
+
+/**
+ * `nodes` has one node, or both ends of a link. With `isStall`, the node itself may have lost its sessions with all others, as after
+ * a pause.
+ */
+export type Absence = {
+  readonly nodes: readonly string[]
+  readonly fromNs: number
+  toNs: number
+  readonly isStall?: boolean
+}
+
+/** What one service needs, and how ordeal can tell that it has that again. */
+export type Needs = {
+  readonly node: string
+  readonly needed: readonly string[]
+  /** The nodes that clients call. Their test of readiness makes a request, whereas that of another may pass long before it serves. */
+  readonly called: readonly string[]
+  /** A service that only publishes or consumes in the background may answer requests without its broker. */
+  readonly hasConsumers: boolean
+}
+
+const STALLING: readonly PortName[] = ['process', 'lines', 'cpu', 'clock', 'wall-clock']
+/** The steps of these ports are over when they return, as is a kill. The server's exit and start show how long it was dead. */
+const BRIEF: readonly PortName[] = ['resets', 'inside', 'admin', 'shutdown']
+const LASTING: readonly string[] = ['pause', 'hold', 'squeeze', 'set', 'jump', 'drop', 'slow', 'fill']
+
+export class Absences {
+  readonly #nodes: readonly string[]
+  readonly #all: Absence[] = []
+  readonly #inForce = new Map<string, readonly Absence[]>()
+
+  constructor(nodes: readonly string[]) {
+    this.#nodes = nodes
+  }
+
+  note(step: PortStep, { beganNs, doneNs }: Action): void {
+    const isKill = step.do === 'kill' || step.do === 'power'
+    const isStall = STALLING.includes(step.port) && !isKill
+    const absenceOf = (nodes: readonly string[], toNs: number): Absence => ({ nodes, fromNs: beganNs, toNs, isStall })
+    const places = this.#placesOf(step)
+    if (isKill || BRIEF.includes(step.port)) {
+      this.#all.push(...places.map((nodes) => absenceOf(nodes, doneNs)))
+      return
+    }
+    // A step without a fault's number is undone node by node.
+    const parts = 'fault' in step ? [[step.fault, places] as const] : places.map((nodes) => [nodes, [nodes]] as const)
+    for (const [part, hit] of parts) {
+      const id = `${step.port} ${part}`
+      const earlier = this.#inForce.get(id) ?? []
+      for (const absence of earlier) absence.toNs = doneNs
+      // A user's fault runs one command to begin, and another to heal.
+      const begins =
+        step.port === 'exec' ? earlier.length === 0 : LASTING.includes(step.do) || step.do.startsWith('fail')
+      const begun = begins ? hit.map((nodes) => absenceOf(nodes, Infinity)) : []
+      this.#inForce.set(id, begun)
+      this.#all.push(...begun)
+    }
+  }
+
+  /** Returns true if something that the service needs was away near the end of this life. `downs` are the times of dead servers. */
+  explain(life: Life, needs: Needs, downs: readonly Absence[]): boolean {
+    const { node, needed } = needs
+    const matters = ({ nodes, isStall }: Absence): boolean =>
+      nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
+    if (needed.length === 0) return false
+    // Two services that die together must not excuse each other.
+    const earlier = downs.filter(({ fromNs }) => fromNs < life.exitNs)
+    return [...this.#all, ...earlier].some((absence) => matters(absence) && isNear(absence, life, needs))
+  }
+
+  #placesOf(step: PortStep): readonly (readonly string[])[] {
+    const links = 'grudge' in step ? step.grudge : 'links' in step ? step.links : undefined
+    if (links !== undefined) return Object.entries(links).flatMap(([to, senders]) => senders.map((from) => [to, from]))
+    if (['clients', 'connections', 'client-delay'].includes(step.port)) return []
+    // A change of the leader or the members concerns all nodes.
+    const nodes = step.port === 'admin' ? this.#nodes : 'nodes' in step ? step.nodes : []
+    return nodes.map((node) => [node])
+  }
+}
+
+/**
+ * A running service may notice a broken connection only when it next uses it. One that started after the absence has no such
+ * connection, so it is excused only until there is a sign that the other node serves.
+ */
+function isNear({ nodes, fromNs, toNs }: Absence, life: Life, { called, hasConsumers }: Needs): boolean {
+  const { startNs, exitNs, reportedNs, servedNs = -Infinity } = life
+  if (fromNs > reportedNs || exitNs > toNs + AFTERMATH_NS) return false
+  const isNew = startNs > toNs
+  if (isNew && nodes.every((node) => called.includes(node))) return false
+  return servedNs <= toNs + (isNew && !hasConsumers ? 0 : SURVIVED_NS)
+}
