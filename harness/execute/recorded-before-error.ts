@@ -6,6 +6,7 @@ import { isUsersFamily } from '../../nemesis/index.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { hideInStoredError } from '../core/secrets.ts'
+import { isAfterDeath } from '../run/servers/server-death.ts'
 import { readHistoryFile, readRun } from '../run/store/reader.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
@@ -18,11 +19,12 @@ import { judgeAgain } from './stored-run.ts'
 const NOT_CHECKED = 'NOT_CHECKED'
 
 export function mayRetry(error: unknown): error is EnvironmentError {
-  return error instanceof EnvironmentError && error.code !== NOT_CHECKED
+  return error instanceof EnvironmentError && !mayHideViolation(error)
 }
 
+/** Returns true if the run may have had a violation or a finding, which another run would not show again. */
 export function mayHideViolation(error: unknown): boolean {
-  return error instanceof EnvironmentError && error.code === NOT_CHECKED
+  return isAfterDeath(error) || (error instanceof EnvironmentError && error.code === NOT_CHECKED)
 }
 
 /** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
@@ -41,7 +43,7 @@ export async function executeKeepingViolation(
       },
     })
   } catch (error) {
-    if (observer.signal?.aborted || !mayRetry(error) || !hasHistory(directory)) throw error
+    if (observer.signal?.aborted || !(error instanceof EnvironmentError) || !hasHistory(directory)) throw error
     const recorded = judgeRecorded(prepared, directory, error)
     if (recorded.record.verdict !== 'invalid') throw error
     observer.onMessage?.(`warning: ${endedWith(error)}`)

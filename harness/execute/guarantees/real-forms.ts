@@ -1,4 +1,5 @@
 /** Runs forms on real clusters, several at once if there is room, so that the first bug comes first and overload changes no verdict. */
+
 import { type FormAttempts, formOf, type Tries } from '../../../reports/form-attempts.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
 import { writeJunitOfEarlierTry } from '../../../reports/write.ts'
@@ -17,6 +18,7 @@ import {
   type StallName,
 } from '../../core/results/script-record.ts'
 import { isFromOutside } from '../../run/attempt/attempt-clients.ts'
+import { isAfterDeath } from '../../run/servers/server-death.ts'
 import type { ClusterImages } from '../../runtime/docker/images/cluster-images.ts'
 import { SpareSite } from '../../runtime/docker/spare-site.ts'
 import { LoadWatch, watchBusyShare } from '../../runtime/host/busy-share.ts'
@@ -259,6 +261,7 @@ function resultOf({ form, attempts }: OpenForm): FormResult {
 
 /** Some forms never reach their situation on a correct store. Load is blamed for such a miss only if the machine was busy. */
 function mayBeDueToLoad({ turn, tries, wasBusy, error }: EndedTurn): boolean {
+  if (isAfterDeath(error)) return false
   if (error instanceof HarnessError && ERRORS_OF_WAITS.includes(error.code)) return wasBusy
   if (error !== undefined) return error instanceof EnvironmentError
   const record = tries.at(-1)?.record

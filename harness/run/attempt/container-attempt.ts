@@ -1,11 +1,11 @@
 /** Runs the script of a directed scenario on a real cluster, and stores the files from which judge-stored-attempt.ts judges it. */
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
-import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import { messageOf } from '../../core/errors.ts'
 import type { Stall } from '../../core/results/script-record.ts'
 import { observeFaults } from '../../observers/faults.ts'
 import { termWatchOf } from '../drive/term-watch.ts'
-import type { ServerWatch } from '../servers/server-watch.ts'
+import { rejectWithExits } from '../servers/server-death.ts'
 import { Stopwatch } from '../stopwatch.ts'
 import { collectEvidence, type EvidenceReader, logCopier } from '../store/evidence.ts'
 import type { RunStore } from '../store/store.ts'
@@ -113,19 +113,4 @@ function flushingSteps({ store, onStep }: ContainerAttemptParts): (text: string)
     store.flush()
     onStep?.(text)
   }
-}
-
-/** A script that gives up may blame something else for what a server's crash has caused. */
-async function rejectWithExits(
-  error: unknown,
-  servers: ServerWatch,
-  cluster: AsyncCluster,
-  logs: string,
-): Promise<never> {
-  if (!(error instanceof EnvironmentError) || servers.end().every(({ cause }) => cause !== undefined)) throw error
-  await cluster.saveLogs(logs).catch(() => {})
-  const doubts = servers.findings(logs).results.flatMap((result) => result.doubts ?? [])
-  const exits = doubts.map(({ sentence, log }) => [sentence, ...(log?.lines ?? [])].join('\n  '))
-  const { code, message, hint, facts } = error
-  throw new EnvironmentError(code, [message, ...exits].join('\n'), { ...(hint && { hint }), facts })
 }

@@ -12,6 +12,7 @@ import { messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
 import { undoLater } from '../host/cleanup.ts'
+import { withInnerRestarts } from '../host/inner-restarts.ts'
 import { askOnce, awaitReady, withSetup } from '../readiness.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
 import { type RunningProgram, startClientProgram } from './client-program.ts'
@@ -28,6 +29,7 @@ import { packagesIn } from './images/packages.ts'
 import { allDone } from './in-turn.ts'
 import { LimitWatch } from './limit-watch.ts'
 import { Launchers } from './lines/launchers.ts'
+import { listenerOf } from './listeners.ts'
 import { saveContainerLog } from './logs/container-logs.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
 import type { Sysctls } from './node-container.ts'
@@ -153,7 +155,10 @@ export async function startCluster(
     const ready = await whenReady(system, options, created, cluster)
     const administered = await administrator.administer(ready, system, created, options.upgrade)
     parts.portsOnceReady = cluster.ports
-    return withSignsOfRecovery(administered, system, created.nodes)
+    // The images of shipped systems run their servers without a supervisor.
+    const supervised = system.ownImage === undefined ? [] : created.nodes
+    const listeners = supervised.map((node) => listenerOf(node, system.clientPort, stopping.signal))
+    return await withInnerRestarts(withSignsOfRecovery(administered, system, created.nodes), listeners, stopping.signal)
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw parts.network?.way.lost.reason ?? disks?.lost.reason ?? error

@@ -144,7 +144,7 @@ function signalAll(find: () => readonly Process[], signal: (pid: number) => void
 /** Counts the established TCP connections of a tree. Returns undefined if the kernel does not show them. */
 export function connectionsOf(leader: number): number | undefined {
   if (!existsSync('/proc/net/tcp')) return undefined
-  const files = new Set(treeOf(leader).flatMap(({ pid }) => globSync(`/proc/${pid}/fd/*`).map(targetOf)))
+  const files = new Set(treeOf(leader).flatMap(filesOf))
   // The kernel writes its tables page by page. If other sockets come or go meanwhile, it may repeat a row or skip one.
   const established = new Set([...establishedSockets(), ...establishedSockets()])
   return established.intersection(files).size
@@ -156,6 +156,19 @@ function establishedSockets(): readonly string[] {
   return rows
     .map((row) => row.trim().split(/ +/))
     .flatMap(({ 3: state, 9: inode }) => (state === '01' ? `socket:[${inode}]` : []))
+}
+
+/** Returns the processes that have one of these sockets open, among those of a tree or else of the whole machine. */
+export function holdersOf(inodes: readonly string[], leader: number | undefined): readonly number[] {
+  const isWanted = (file: string) => inodes.some((inode) => file === `socket:[${inode}]`)
+  const candidates = leader === undefined ? allProcesses() : treeOf(leader)
+  return candidates.filter((each) => filesOf(each).some(isWanted)).map(({ pid }) => pid)
+}
+
+function filesOf({ pid }: Process): readonly string[] {
+  // The folder of another user's process cannot be read.
+  const files = unlessThrown(() => readdirSync(`/proc/${pid}/fd`), [])
+  return files.map((file) => targetOf(`/proc/${pid}/fd/${file}`))
 }
 
 function targetOf(link: string): string {

@@ -12,6 +12,8 @@ import { LOOPBACK } from '../../core/server-address.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { systemQuestions } from '../docker/system-questions.ts'
 import { UndoList, undoLater } from '../host/cleanup.ts'
+import { type Listener, withInnerRestarts } from '../host/inner-restarts.ts'
+import { portHolders } from '../host/port-holders.ts'
 import { GRACE_MS, killMarked, markOf } from '../host/process-tree.ts'
 import { makeTemporaryFolder } from '../host/temporary-folders.ts'
 import { missingTools } from '../host/tools.ts'
@@ -76,7 +78,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     for (const server of servers) server.requireRunning() // Nodes without clients were not probed.
     await system.examine?.(plan, READY_DEADLINE_MS)
     const watch = localWatch(servers, stopping.signal)
-    return {
+    const cluster: AsyncCluster = {
       nodes: nodes.map(({ name }) => name),
       ports: processPort(servers),
       versions: {
@@ -94,11 +96,19 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
         resolve(directory) === resolve(logs) ? undefined : stampCopies(logged, directory),
       stop,
     }
+    return await withInnerRestarts(cluster, listenersOf(nodes, servers), stopping.signal)
   } catch (error) {
     await stop()
     await made.undoAll() // Clean up again, in case a signal ran `stop` while the start was still creating things.
     throw error
   }
+}
+
+function listenersOf(nodes: readonly LocalNode[], servers: readonly LocalServer[]): readonly Listener[] {
+  return nodes.flatMap(({ name, port }) => {
+    const leader = () => nodeNamed(servers, name).pid
+    return portHolders({ name, port, life: leader, leader })
+  })
 }
 
 async function stampCopies(logged: readonly Logged[], directory: string): Promise<void> {

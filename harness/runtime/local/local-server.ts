@@ -52,6 +52,11 @@ export class LocalServer {
     if (this.#owner !== undefined) chownSync(folder, this.#owner.uid, this.#owner.gid)
   }
 
+  /** The process id of the node's command, while that runs. */
+  get pid(): number | undefined {
+    return this.#running?.pid
+  }
+
   /** Starts the server unless it is already running. Rejects with EnvironmentError PROCESS_FAILED. */
   async start(): Promise<void> {
     if (this.#running !== undefined || this.#isRemoved) return

@@ -8,9 +8,12 @@ import type { ContainerSystem, NodeAddress } from '../../contracts/container-sys
 import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, type Measurement, noSuchPort, type PortCheck, type PortStep } from '../../contracts/ports.ts'
 import { until } from '../../contracts/until.ts'
+import { serverAt } from '../../core/server-address.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { undoLater } from '../host/cleanup.ts'
+import { withInnerRestarts } from '../host/inner-restarts.ts'
 import { sealLog } from '../host/log-secrets.ts'
+import { portHolders } from '../host/port-holders.ts'
 import { withOwnKeys } from '../own-keys.ts'
 import { askOnce, awaitReady } from '../readiness.ts'
 import { ServerStates } from './server-states.ts'
@@ -36,6 +39,7 @@ export type AttachServersOptions = {
 const READY_DEADLINE_MS = 60_000
 const ENDS_WITHIN_MS = 5_000
 const LOOK_AGAIN_MS = 20
+const ON_THIS_MACHINE = /^(localhost|127(\.\d+){3}|::1)$/
 
 /** Resolves when every server answers. Throws EnvironmentError NOT_READY. */
 export async function attachServers(
@@ -53,7 +57,7 @@ export async function attachServers(
   const stopping = new AbortController()
   const states = new ServerStates(nodes, stopping.signal)
   const processes = process === undefined ? undefined : new Processes(nodes, process, logs, states)
-  return {
+  const cluster: AsyncCluster = {
     nodes: nodes.map(({ name }) => name),
     ports: processes ?? NO_PORTS,
     versions: { servers: nodes.map(({ name, address }) => `${name} ${address}`).join(', ') },
@@ -69,6 +73,12 @@ export async function attachServers(
         .finally(() => Promise.all(nodes.map(({ name }) => sealLog(join(logs, name, 'server.log')))))
     },
   }
+  // A supervisor may restart a server between two looks at its port.
+  const listeners = nodes.flatMap(({ name, address }) => {
+    const { host, port } = serverAt(address)
+    return ON_THIS_MACHINE.test(host) ? portHolders({ name, port, life: () => states.lifeOf(name) }) : []
+  })
+  return withInnerRestarts(cluster, listeners, stopping.signal)
 }
 
 const NO_PORTS: AsyncPorts = {

@@ -20,6 +20,7 @@ export class ServerStates {
   readonly #watchers: { readonly on: Change; readonly notify: (event: WatchedEvent) => void }[] = []
   /** Whether each server last started or exited, and which port probe last confirmed that. A server without an entry is running. */
   readonly #latest = new Map<string, { readonly change: Change; readonly probe: number }>()
+  readonly #starts = new Map<string, number>()
   #probes = 0
 
   constructor(nodes: readonly NodeAddress[], stopped: AbortSignal) {
@@ -45,6 +46,11 @@ export class ServerStates {
     return failure === undefined ? 'running' : 'dead'
   }
 
+  /** Counts the times that the server's port has opened again. It is undefined while the port is closed. */
+  lifeOf(name: string): number | undefined {
+    return this.#latest.get(name)?.change === 'exit' ? undefined : (this.#starts.get(name) ?? 0)
+  }
+
   async #poll(name: string): Promise<void> {
     const look = async () => void (await this.stateOf(name))
     await until({ withinMs: Infinity, everyMs: POLL_MS, signal: this.#stopped }, look).catch(() => {}) // The cluster has stopped.
@@ -54,6 +60,8 @@ export class ServerStates {
     const before = this.#latest.get(node) ?? { change: 'start', probe: 0 }
     if (probe < before.probe || this.#stopped.aborted) return
     this.#latest.set(node, { change, probe })
-    if (change !== before.change) for (const { on, notify } of this.#watchers) if (on === change) notify({ node })
+    if (change === before.change) return
+    if (change === 'start') this.#starts.set(node, (this.#starts.get(node) ?? 0) + 1)
+    for (const { on, notify } of this.#watchers) if (on === change) notify({ node })
   }
 }

@@ -83,3 +83,17 @@ it('a shard that continues a lost execution makes only the open runs, and counts
   await runShard(scheduler, { cells, earlier, directory: temporaryFolder() }, { signal: new AbortController().signal })
   expect(isKept).toEqual({ 4: true, 5: false, 6: false })
 })
+
+it.each([
+  ['the death of a server at its start', 1, new EnvironmentError('NODE_DIED', 'n1 ended', { facts: { node: 'n1' } })],
+  ['an error that follows an exit', 1, new EnvironmentError('NOT_READY', 'no answer', { facts: { exited: 'n1' } })],
+  ['a start command that fails', 1, new EnvironmentError('COMMAND_FAILED', 'no', { facts: { option: '--start' } })],
+  ['an error of the engine', 2, new EnvironmentError('ENGINE_SILENT', 'no answer')],
+])('after %s, a suite has made %i tries of that seed', async (_, tries, error) => {
+  const run = vi.fn(() => Promise.reject(error))
+  const cells = [{ name: 'a', options: {}, imagesKey: '', seeds: [1], leastMs: 0, getImages: async () => {}, run }]
+  const options = { shard: { index: 1, total: 1 }, budgetMs: undefined, retries: 1, firstSeed: 1 }
+  const execution = { cells, directory: temporaryFolder(), command: '' } as unknown as Execution
+  await runShard(new Scheduler(cells, options), execution, { signal: new AbortController().signal })
+  expect(run).toHaveBeenCalledTimes(tries)
+})

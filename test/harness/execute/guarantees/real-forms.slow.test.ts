@@ -182,6 +182,14 @@ it('forgives an error of the environment that does not recur alone', async () =>
   expect([ended.length, error]).toEqual([4, undefined])
 })
 
+it('does not forgive the death of a server beside other jobs', async () => {
+  const died = () => {
+    throw new EnvironmentError('NODE_DIED', 'n1 ended', { facts: { node: 'n1' } })
+  }
+  const resultOf = ({ spec, atOnce }) => (spec.form === 'first-read' && atOnce > 1 ? died() : HELD)
+  expect((await ran(FORMS.slice(0, 4), { jobs: 2 }, resultOf)).error.code).toBe('NODE_DIED')
+})
+
 it('keeps what the other jobs find if an error recurs alone, and begins no more forms', async () => {
   const resultOf = ({ spec }) => (spec.form === 'first-read' ? notReady() : { verdict: 'invalid', outcome: 'violated' })
   const { attempts, ended, error } = await ran(FORMS, { jobs: 3 }, resultOf)

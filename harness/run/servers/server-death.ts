@@ -1,0 +1,30 @@
+/** An error may end a run before it has a verdict. If a server had died by then, that is a finding, and no other try may replace it. */
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { EnvironmentError } from '../../core/errors.ts'
+import type { ServerWatch } from './server-watch.ts'
+
+/** Returns true if a tested server exited at its start or before the error, or if the user's command could not start it. */
+export function isAfterDeath(error: unknown): boolean {
+  if (!(error instanceof EnvironmentError)) return false
+  const { node, exited, option } = error.facts
+  return (error.code === 'NODE_DIED' && node !== undefined) || exited !== undefined || option === '--start'
+}
+
+/** Adds the unexplained exits to the error, which may blame something else for what they have caused. */
+export async function rejectWithExits(
+  error: unknown,
+  servers: ServerWatch,
+  cluster: Pick<AsyncCluster, 'saveLogs'>,
+  logs: string,
+): Promise<never> {
+  const exited = servers.end().find(({ cause }) => cause === undefined)?.node
+  if (!(error instanceof EnvironmentError) || exited === undefined) throw error
+  await cluster.saveLogs(logs).catch(() => {})
+  const doubts = servers.findings(logs).results.flatMap((result) => result.doubts ?? [])
+  const exits = doubts.map(({ sentence, log }) => [sentence, ...(log?.lines ?? [])].join('\n  '))
+  const { code, message, hint, facts } = error
+  throw new EnvironmentError(code, [message, ...exits].join('\n'), {
+    ...(hint && { hint }),
+    facts: { ...facts, exited },
+  })
+}

@@ -1,0 +1,45 @@
+/** Shows the listening sockets and the processes of a server's container. Its helper shares the network, and the engine lists the processes. */
+import type Docker from 'dockerode'
+import { type Listener, listeningIn, type NodeProcesses } from '../host/inner-restarts.ts'
+import { KeptExec } from './kept-exec.ts'
+import type { DockerNode } from './node.ts'
+
+type Listed = { readonly Titles: readonly string[]; readonly Processes: readonly (readonly string[])[] }
+
+/** Each look makes the kernel walk its whole table of connections. */
+const LOOK_MS = 1_000
+const SCRIPT = `while read -r; do grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6; echo end; done`
+
+/** Clients call `port`. On a node without clients, every port counts. */
+export function listenerOf(
+  node: Pick<DockerNode, 'name' | 'server' | 'helper' | 'clients'>,
+  port: number,
+  stopped: AbortSignal,
+): Listener {
+  // The channel of the faults is not used, so that no look can delay one.
+  const exec = new KeptExec(node.helper, ['bash', '-c', SCRIPT])
+  stopped.addEventListener('abort', () => void exec.close())
+  const request = { line: '', name: 'sockets', takes: () => true, isLast: (text: string) => text === 'end' }
+  return {
+    name: node.name,
+    everyMs: LOOK_MS,
+    sockets: async () => listeningIn(await exec.ask(request), node.clients === false ? undefined : port),
+    processes: () => processesIn(node.server),
+  }
+}
+
+/** Lists the container's first process and its descendants. That leaves out what an exec runs, such as a healthcheck. */
+async function processesIn(server: Docker.Container): Promise<NodeProcesses> {
+  const { Titles, Processes } = (await server.top()) as Listed
+  // The container is inspected last, so that processes of a new start are never taken for those of the old one.
+  const { Id, State } = await server.inspect()
+  const all = Processes.map((row) => ({
+    pid: row[Titles.indexOf('PID')] ?? '',
+    parent: row[Titles.indexOf('PPID')],
+    command: row.at(-1) ?? '',
+  }))
+  // Docker gives the ids of its machine, and Podman those inside the container.
+  const tree = new Set(all.filter(({ pid }) => pid === String(State.Pid) || pid === '1'))
+  for (const { pid } of tree) for (const child of all.filter(({ parent }) => parent === pid)) tree.add(child)
+  return { life: `${Id} ${State.StartedAt}`, processes: [...tree] }
+}

@@ -1,0 +1,100 @@
+/**
+ * Finds the deaths of a server that a supervisor inside its node hides, such as a shell's loop or supervisord. The evidence has two
+ * parts: a port has lost all its listening sockets and got a new one, and a program has lost all its processes and got a new one.
+ * Workers that are forked anew inherit the socket, and a server that only reopens its port keeps its process, so neither counts.
+ */
+import type { AsyncCluster } from '../../contracts/cluster.ts'
+import { until } from '../../contracts/until.ts'
+import type { WatchCluster, WatchedEvent } from '../../contracts/watch.ts'
+import { within } from '../../contracts/within.ts'
+
+export type ListeningSocket = { readonly port: number; readonly inode: string }
+
+/** `life` changes with each start of the node that its runtime reports by itself. */
+export type NodeProcesses = {
+  readonly life: string
+  readonly processes: readonly { readonly pid: string; readonly command: string }[]
+}
+
+/** How a runtime looks into one node. Both methods may reject, as when the node is being killed. */
+export type Listener = {
+  readonly name: string
+  readonly everyMs: number
+  sockets(): Promise<readonly ListeningSocket[]>
+  processes(sockets: readonly ListeningSocket[]): Promise<NodeProcesses>
+}
+
+type Known = NodeProcesses & { readonly inodes: ReadonlySet<string>; goneMs?: number | undefined }
+
+/** A slow first look may delay the run by this much. */
+const FIRST_LOOK_MS = 2_000
+
+/** Adds the restarts inside the nodes to the cluster's exits and starts. The servers must be ready, since some restart while they set up. */
+export async function withInnerRestarts(
+  cluster: AsyncCluster,
+  listeners: readonly Listener[],
+  stopped: AbortSignal,
+): Promise<AsyncCluster> {
+  const watchers: Parameters<WatchCluster>[] = []
+  const report = (on: 'start' | 'exit', event: WatchedEvent): void => {
+    for (const [watched, notify] of watchers) if (watched.on === on && !stopped.aborted) notify(event)
+  }
+  const follow = async (listener: Listener): Promise<void> => {
+    const known = new Map<number, Known>()
+    const look = async (): Promise<void> => {
+      const goneMs = await findRestart(listener, known).catch(() => undefined)
+      if (goneMs === undefined) return
+      const event = { node: listener.name, hasRestartPolicy: true } as const
+      report('exit', { ...event, isInside: true, agoNs: Math.round((performance.now() - goneMs) * 1e6) })
+      report('start', event)
+    }
+    await look()
+    // This rejects when the cluster stops.
+    until({ withinMs: Infinity, everyMs: listener.everyMs, signal: stopped, inBackground: true }, look).catch(() => {})
+  }
+  await within(FIRST_LOOK_MS, Promise.all(listeners.map(follow)), undefined)
+  const watch: WatchCluster = (watched, notify) => {
+    watchers.push([watched, notify])
+    return cluster.watch?.(watched, notify) === true
+  }
+  return { ...cluster, watch }
+}
+
+/** Updates what is known about each port. If the server was replaced, it returns when its socket was first missed. */
+async function findRestart(listener: Listener, known: Map<number, Known>): Promise<number | undefined> {
+  const sockets = await listener.sockets()
+  for (const before of known.values()) {
+    const isThere = sockets.some(({ inode }) => before.inodes.has(inode))
+    before.goneMs = isThere ? undefined : (before.goneMs ?? performance.now())
+  }
+  const fresh = sockets.filter(({ port, inode }) => known.get(port)?.inodes.has(inode) !== true)
+  if (fresh.length === 0) return undefined
+  // An engine that cannot list processes is asked only once for each socket.
+  const now = await listener.processes(sockets).catch(() => ({ life: '', processes: [] }))
+  const replaced = fresh
+    .map(({ port }) => known.get(port))
+    .find((before) => before?.goneMs !== undefined && isReplaced(before, now))
+  // The server's other ports must not show the same restart again.
+  if (replaced !== undefined) known.clear()
+  for (const [port, own] of Map.groupBy(sockets, (socket) => socket.port))
+    known.set(port, { ...now, inodes: new Set(own.map(({ inode }) => inode)) })
+  return replaced?.goneMs
+}
+
+function isReplaced(before: NodeProcesses, now: NodeProcesses): boolean {
+  if (before.life !== now.life) return false
+  const survives = ({ pid }: { readonly pid: string }) => now.processes.some((each) => each.pid === pid)
+  return [...Map.groupBy(before.processes, ({ command }) => command)].some(
+    ([command, alike]) => !alike.some(survives) && now.processes.some((each) => each.command === command),
+  )
+}
+
+/** Reads the listening sockets from rows of /proc/net/tcp and /proc/net/tcp6. With a `port`, it returns only those of that port. */
+export function listeningIn(rows: readonly string[], port?: number): readonly ListeningSocket[] {
+  return rows
+    .map((row) => row.trim().split(/ +/))
+    .flatMap(({ 1: address = '', 3: state, 9: inode = '' }) =>
+      state === '0A' ? { port: Number.parseInt(address.split(':')[1] ?? '', 16), inode } : [],
+    )
+    .filter((socket) => port === undefined || socket.port === port)
+}

@@ -1,0 +1,40 @@
+/** Follows the processes of this machine that listen on a server's port. Only Linux shows them. */
+import { readFile } from 'node:fs/promises'
+import { type Listener, type ListeningSocket, listeningIn } from './inner-restarts.ts'
+import { haveEnded, holdersOf } from './process-tree.ts'
+
+/** `leader` leads the node's session, if ordeal has started it. `life` is undefined while the node is known to be down. */
+type LocalPort = {
+  readonly name: string
+  readonly port: number
+  readonly life: () => number | undefined
+  readonly leader?: () => number | undefined
+}
+
+const LOOK_MS = 100
+
+export function portHolders({ name, port, life, leader }: LocalPort): readonly Listener[] {
+  if (process.platform !== 'linux') return []
+  let sockets: readonly ListeningSocket[] = []
+  let holders: readonly number[] = []
+  const listener: Listener = {
+    name,
+    everyMs: LOOK_MS,
+    async sockets() {
+      if (life() === undefined) return []
+      // The kernel needs milliseconds to write its tables, so they are read only when a holder has ended.
+      if (holders.length > 0 && holders.every((pid) => !haveEnded([pid]))) return sockets
+      const tables = ['tcp', 'tcp6'].map((table) => readFile(`/proc/net/${table}`, 'utf8').catch(() => ''))
+      sockets = listeningIn((await Promise.all(tables)).join('\n').split('\n'), port)
+      holders = holders.filter((pid) => !haveEnded([pid]))
+      return sockets
+    },
+    async processes(found) {
+      const inodes = found.map(({ inode }) => inode)
+      holders = holdersOf(inodes, leader?.())
+      // All holders of the port count as one program, whatever their titles.
+      return { life: String(life()), processes: holders.map((pid) => ({ pid: String(pid), command: '' })) }
+    },
+  }
+  return [listener]
+}
