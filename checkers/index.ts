@@ -12,6 +12,7 @@ import { leadership } from './leadership/leadership.ts'
 import { leaseExpiry } from './lease/lease-expiry.ts'
 import { durableWrites } from './linearizability/durable-writes.ts'
 import { linearizability } from './linearizability/linearizability.ts'
+import { writtenValues } from './linearizability/written-values.ts'
 import { logChecker } from './log/log.ts'
 import { producer } from './producer/producer.ts'
 import { pubsub } from './pubsub/pubsub.ts'
@@ -35,6 +36,7 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   linearizability,
   acknowledgedWrites,
   durableWrites,
+  writtenValues,
   setFull,
   totalQueue,
   queueOrder,

@@ -6,6 +6,7 @@ const SUBJECTS = new Map(
     'settled-linearizability': 'consistency with the servers’ logs',
     'acknowledged-writes': 'visibility of acknowledged writes',
     'durable-writes': 'durability of writes',
+    'written-values': 'the values that reads showed',
     'durable-commits': 'durability of commits',
     'set-full': 'the elements that clients added to sets',
     'total-queue': 'message delivery',

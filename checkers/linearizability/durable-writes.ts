@@ -1,6 +1,6 @@
 /**
  * Asks only whether an acknowledged write was lost. Reads may lag, or show a write that is later undone, as MongoDB's do by
- * default. So only the final reads count, and one node that still has the write is enough.
+ * default. So only the final reads count here, and one node that still has the write is enough. `written-values` judges the others.
  */
 
 import type { Checker, SampleOperation } from '../../harness/contracts/checker.ts'
@@ -21,7 +21,7 @@ import { recheckDurability } from './recheck-durability.ts'
 import { splitHistory } from './split-history.ts'
 
 const NAME = 'durable-writes'
-const MODELS = ['cas-register', 'set', 'list-append']
+export const PLAIN_MODELS: readonly string[] = ['cas-register', 'set', 'list-append']
 const REPORTED_MAX = 3
 
 const add = (value: number): SampleOperation => ({ f: 'add', value })
@@ -38,11 +38,12 @@ export const durableWrites: Checker = {
       ],
     },
   },
-  applies: ({ model = '' }) => MODELS.includes(model) || 'the workload has no registers, sets or lists of plain values',
+  applies: ({ model = '' }) =>
+    PLAIN_MODELS.includes(model) || 'the workload has no registers, sets or lists of plain values',
   twin: recheckDurability,
   check(history, run) {
     const { model = '', isNotRecovered } = run
-    const historyModel = { ...modelNamed(model), ...(model === 'list-append' && { translate: asPlainList }) }
+    const historyModel = plainModelNamed(model)
     const split = splitHistory(history, historyModel, new Set())
     if (split.type === 'problem')
       return undecided(NAME, because('unreadable-history', `the model ${model} cannot read ${split.problem}`))
@@ -70,6 +71,10 @@ export const durableWrites: Checker = {
     const reason = written.map((keyHistory) => doubtOf(historyModel, keyHistory, final)).find(Boolean)
     return { ...common, ...concluded([], reason) }
   },
+}
+
+export function plainModelNamed(name: string): HistoryModel {
+  return { ...modelNamed(name), ...(name === 'list-append' && { translate: asPlainList }) }
 }
 
 /** Passes list operations on unchanged. The list model would wrap them in transactions, where `lostElement` finds no elements. */

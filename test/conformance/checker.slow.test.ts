@@ -117,6 +117,7 @@ for (const checker of CHECKERS) {
       'eventually',
       'delivery',
       'durable-writes',
+      'written-values',
       'durable-commits',
       'availability',
       'producer',

@@ -11,8 +11,6 @@ import { UsageError } from '../../core/errors.ts'
 import { beforeClosing, shownHistory } from '../../core/history/before-closing.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import { assertOptionNames, type CheckOptions, refuseJobs, withinBudget } from '../../execute/check/check-options.ts'
-import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
-import { HistorySource } from '../../execute/check/history-source.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { planPathIn } from '../../execute/finished-run.ts'
 import { judgeStored, lacksPlugins } from '../../execute/guarantees/stored-attempt.ts'
@@ -81,9 +79,7 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
   const record = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')
   const page = { ...planPathIn(directory), ...(existsSync(reportPath) && { reportPath: displayPath(reportPath) }) }
-  if (json === true && path.endsWith('.gz'))
-    print(await withFieldsOfModel(jsonReport(record), new HistorySource({ path }, options), options))
-  else if (json === true) print(jsonReport(record))
+  if (json === true) print(jsonReport(record))
   else
     printColoured(
       pasteable(

@@ -9,7 +9,6 @@ import { fileDetails, fileHeadline } from '../../../reports/text/file.ts'
 import { visibleLine } from '../../../reports/visible.ts'
 import { checkFile } from '../../execute/check/check-file.ts'
 import { type CheckOptions, withinBudget } from '../../execute/check/check-options.ts'
-import { withFieldsOfModel } from '../../execute/check/gzipped-json.ts'
 import { HistorySource } from '../../execute/check/history-source.ts'
 import { findHistory } from '../../execute/check/other-folders.ts'
 import { apartIfLarge } from '../apart.ts'
@@ -31,7 +30,7 @@ export async function check(given: string, options: CheckOptions, argv: readonly
   const result = await withinBudget(found.path, options, (budget) =>
     checkFile({ given, source, options, budget, onVerdict: json ? () => {} : printHeadline }),
   )
-  print(json ? await withFieldsOfModel(fileJson(result), source, options) : fileDetails(result))
+  print(json ? fileJson(result) : fileDetails(result))
   if (json && result.choice !== undefined) printMessage(`note: ${result.choice}`)
   if (report !== undefined) {
     writePage?.(result, source)

@@ -143,9 +143,7 @@ async function asObject(check: Check): Promise<CheckedFile> {
   return byModel(check)
 }
 
-function isForAllCheckers({ source, options: { model, initial, jobs }, isByModelAlone }: Check): boolean {
-  // Only the search by a model has threads, and a gzipped file may ask for them.
-  if (isByModelAlone || (source.isGzipped && jobs !== undefined)) return false
+function isForAllCheckers({ source, options: { model, initial, jobs } }: Check): boolean {
   const isRegister = MODELS.some(({ name, effect }) => name === model && effect !== undefined)
   if (!source.isOwnFormat || initial !== undefined) return false
   const isPlainList = model === 'list-append' && jobs === undefined && !/"f"\s*:\s*"txn"/.test(source.plainStart)

@@ -49,8 +49,6 @@ export type Check = {
   readonly source: HistorySource
   readonly options: CheckOptions
   readonly budget: Budget
-  /** If true, a file in ordeal's own format gets only the linearizability check of its model. */
-  readonly isByModelAlone?: boolean
   /** This callback is called once, as soon as the verdict is known. */
   onVerdict(head: FileHead): void
 }

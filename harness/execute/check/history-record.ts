@@ -16,6 +16,7 @@ import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
 import { type CheckResult, concluded } from '../../core/verdict.ts'
 import { judge } from '../../run/judge/judge.ts'
+import { FOR_WEAK_READS } from '../../run/judge/run-facts.ts'
 
 export function recordOfHistory(
   path: string,
@@ -36,9 +37,9 @@ export function recordOfHistory(
   })
 }
 
-/** `durable-writes` is the weaker substitute for `linearizability`, and would leave every file without final reads unknown. */
+/** The substitutes for `linearizability` would add nothing, and would leave every file without final reads unknown. */
 function usualCheckers(): readonly string[] {
-  return CHECKERS.flatMap(({ name }) => (name === 'durable-writes' ? [] : name))
+  return CHECKERS.flatMap(({ name }) => (FOR_WEAK_READS.includes(name) ? [] : name))
 }
 
 /** Makes a valid result unknown if no write took effect. A file names no workload, so the model decides which operations are writes. */

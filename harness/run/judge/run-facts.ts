@@ -38,9 +38,11 @@ export function factsOfRun(
   return factsFrom(declaredBy({ system, workload }, { ...scenario, readBack }), scenario, workload, notRecovered)
 }
 
-/** Returns the workload's checkers, with the weaker one that `check=durability` asks for. */
+export const FOR_WEAK_READS: readonly string[] = ['durable-writes', 'written-values']
+
+/** Returns the workload's checkers, with the weaker ones that `check=durability` asks for. */
 export function chosenCheckers({ checkers }: Workload, { asksOnlyDurability }: RunFacts): readonly string[] {
-  return checkers.map((name) => (asksOnlyDurability && name === 'linearizability' ? 'durable-writes' : name))
+  return checkers.flatMap((name) => (asksOnlyDurability && name === 'linearizability' ? FOR_WEAK_READS : name))
 }
 
 function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, notRecovered?: string): RunFacts {

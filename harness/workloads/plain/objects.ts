@@ -55,7 +55,7 @@ const PROBES_PER_KEY = 8
 
 const CHECK: OptionTable = {
   check: {
-    summary: 'what is checked: durability asks only whether an acknowledged write was lost',
+    summary: 'what is checked: durability allows stale reads, and reads of a write that is later undone',
     values: ['linearizability', 'durability'],
     default: 'linearizability',
     omitsDefault: true,

@@ -37,7 +37,6 @@ describe('check=durability', () => {
       [write(1), unanswered(write(2)), read(2), 'final', read(1)],
     ],
     ['a wrongly refused compare-and-set', 'plain-register', [write(1), cas(1, 2, false), 'final', read(1)]],
-    ['a list in another order', 'list', [append(1), append(2), 'final', read([2, 1])]],
   ])('accepts %s, which the default does not', (_, name, sample) => {
     expect([judged(name, sample, ONLY_LOSSES).verdict, judged(name, sample, {}).verdict]).toEqual(['valid', 'invalid'])
   })

@@ -81,12 +81,11 @@ it('a gzipped history shows the same loss as the plain one, alone and in its run
   for (const path of ['alone.jsonl.gz', 'latest/history.jsonl.gz']) writeFileSync(join(out, path), gzipSync(text))
   const { results, summary } = await check('alone.jsonl')
   expect(kindsOf({ results })).toContain('lost-write')
-  const ofModel = { verdict: 'violation', model: 'versioned-register' }
   expect(await check('alone.jsonl.gz')).toMatchObject({
-    ...ofModel,
+    verdict: 'invalid',
     results,
     summary: { anomalies: summary.anomalies },
   })
-  expect(await check('latest/history.jsonl.gz')).toMatchObject({ ...ofModel, results: ofRun.results })
+  expect(await check('latest/history.jsonl.gz')).toEqual(ofRun)
   expect(await check('latest')).toEqual(ofRun)
 })
