@@ -3,10 +3,21 @@ import { declaredBy } from '../contracts/declared-by.ts'
 import type { Settings } from '../contracts/options.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
+import { dashed, type OptionName, readOption } from '../core/option-rows.ts'
 import { parseSettings } from '../core/option-values.ts'
 import { isRisk, RISKS, type Risk, risksIn, SAFE_RISKS } from '../core/results/risks.ts'
 import { loadRunPreparer, type PreparedRun, type RunPreparer } from './prepare-run.ts'
 import type { ScenarioOptions } from './scenario-options.ts'
+
+/** `--nemesis risks` refuses these options, and a cell with it does not inherit them from its suite. */
+export const CHOSEN_BY_RISKS: readonly OptionName[] = [
+  'time',
+  'intensity',
+  'beyondPromises',
+  'faultTime',
+  'quietTime',
+  'maxOutage',
+]
 
 /** Like `loadRunPreparer`, but accepts `--nemesis risks`. The run then has the default faults, and its `trials` prepare the others. */
 export async function loadPreparerWithRisks(typed: ScenarioOptions, trustPlugins = false): Promise<RunPreparer> {
@@ -30,6 +41,11 @@ export async function loadPreparerWithRisks(typed: ScenarioOptions, trustPlugins
     throw new UsageError('NOT_TOGETHER', `--nemesis ${nemesis} chooses the load that exposes each risk`, {
       hint: 'Leave out --in-flight, or choose other faults.',
     })
+  const chosen = CHOSEN_BY_RISKS.find((option) => readOption(options, option) !== undefined)
+  if (chosen !== undefined)
+    throw new UsageError('NOT_TOGETHER', `--nemesis ${nemesis} cannot obey --${dashed(chosen)}`, {
+      hint: 'The plan that exposes a risk has its own length and pace, and may cause an outage on purpose. Leave out the option.',
+    })
   const prepareOffline = (seed: number): PreparedRun => {
     const run = preparer.prepareOffline(seed)
     return { ...run, trials: trialsOf(run, options, nemesis === SAFE_RISKS, trustPlugins) }
@@ -44,13 +60,11 @@ export async function loadPreparerWithRisks(typed: ScenarioOptions, trustPlugins
 
 function trialsOf(
   run: PreparedRun,
-  typed: ScenarioOptions,
+  options: ScenarioOptions,
   isSafe: boolean,
   trustPlugins: boolean,
 ): NonNullable<PreparedRun['trials']> {
   const { scenario, system } = run
-  // A plan has its own length and pace, and may cause an outage on purpose.
-  const { time, intensity, beyondPromises, faultTime, quietTime, maxOutage, ...options } = typed
   const prepareWith = async (set: Settings, more: ScenarioOptions = {}) => {
     const preparer = await loadRunPreparer({ ...options, ...more, set: assignmentsOf(set) }, trustPlugins)
     return preparer.prepareOffline(scenario.seed)

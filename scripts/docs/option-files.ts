@@ -28,8 +28,8 @@ An option is a flag on the command line, and a key in [a suite's cell](../refere
 and in [vitest](../reference/library.md), where \`scenario()\` takes the keys of \`run()\`. The defaults are those of \`ordeal run\`.
 [Commands](commands.md) has the defaults of the other commands, and their further flags.
 
-If you repeat a flag that takes one value, the last value counts, and ordeal warns. An option that does not apply to your kind of cluster
-is refused, or gets a warning. So does an option at the top of a suite that applies to none of its cells.
+Ordeal obeys each option, or refuses it before anything starts. So it refuses two values for a flag that takes one, an option that does not
+apply to your kind of cluster, and an option at the top of a suite that applies to none of its cells.
 
 ${sections.join('\n')}`
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished, vi } from 'vitest'
 import { main } from '../../harness/cli/main.ts'
+import { withoutOverridden } from './overriding.ts'
 import { ROOT } from './source-files.ts'
 
 export const SHIM: string = join(ROOT, 'harness/cli/ordeal.js')
@@ -23,7 +24,7 @@ export type CommandOptions = {
 /** Runs `ordeal` with these arguments in a child process, and waits for it to end. */
 export function ordeal(args: readonly string[], options: CommandOptions = {}): Promise<Ended> {
   const { cwd = ROOT, env = {}, node = process.execPath } = options
-  const child = spawn(node, [SHIM, ...args], { cwd, env: { ...process.env, NO_COLOR: '1', ...env } })
+  const child = spawn(node, [SHIM, ...withoutOverridden(args)], { cwd, env: { ...process.env, NO_COLOR: '1', ...env } })
   options.interrupt?.addEventListener('abort', () => child.kill('SIGINT'))
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
@@ -39,7 +40,7 @@ export async function ordealHere(args: readonly string[], env: CommandOptions['e
   for (const [name, value] of Object.entries({ NO_COLOR: '1', ...env })) vi.stubEnv(name, value)
   const [stdout, stderr] = [caught(process.stdout), caught(process.stderr)]
   try {
-    const exitCode = await main(args)
+    const exitCode = await main(withoutOverridden(args))
     return { exitCode, stdout: stdout.text(), stderr: stderr.text() }
   } finally {
     stdout.release()

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { type Ended, SHIM, temporaryFolder } from './ordeal-command.ts'
+import { withoutOverridden } from './overriding.ts'
 import { ROOT } from './source-files.ts'
 
 /** A patch replaces texts in one source file. Each text must occur in the file. */
@@ -46,7 +47,9 @@ export function runCommand(
   args: readonly string[],
   onOutput: (stderr: string, kill: (signal: NodeJS.Signals) => void) => void = () => {},
 ): Promise<Ended> {
-  const child = spawn(process.execPath, [SHIM, ...args], { env: { ...process.env, NO_COLOR: '1', ...command } })
+  const child = spawn(process.execPath, [SHIM, ...withoutOverridden(args)], {
+    env: { ...process.env, NO_COLOR: '1', ...command },
+  })
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => {

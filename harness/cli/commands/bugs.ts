@@ -6,13 +6,14 @@
 import { availableParallelism } from 'node:os'
 import { killTableText } from '../../../reports/text/kill-table.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
+import { UsageError } from '../../core/errors.ts'
 import { integer } from '../../core/option-values.ts'
 import { isKilled, type KillRow } from '../../core/results/kill-table.ts'
 import { bugNamed, huntBugs } from '../../execute/campaign/hunt-bug.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { print, printMessage } from '../terminal/output.ts'
+import { print } from '../terminal/output.ts'
 
 export type BugsOptions = {
   readonly search?: boolean
@@ -40,7 +41,9 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
   }
   const search = options.search === true ? { budget, clientBudget, workers } : undefined
   if (search === undefined && (options.budget ?? options.clientBudget ?? options.jobs) !== undefined)
-    printMessage('warning: --budget, --client-budget and --jobs have no effect without --search')
+    throw new UsageError('NOT_TOGETHER', '--budget, --client-budget and --jobs have no effect without --search', {
+      hint: 'Add --search, or leave them out.',
+    })
   await interruptible(async (terminal) => {
     for await (const row of huntBugs(asked, search, terminal)) rows.push(row)
   }, afterSignal)

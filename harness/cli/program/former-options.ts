@@ -1,4 +1,5 @@
 /** Keeps the former names of options working. The help shows only the present ones. */
+import type { EventEmitter } from 'node:events'
 import { type Command, Option } from 'commander'
 
 const FORMER_OPTIONS = [
@@ -9,6 +10,8 @@ const FORMER_OPTIONS = [
 export function addFormerOptions(command: Command): void {
   for (const { flags, present } of FORMER_OPTIONS.filter(({ commands }) => commands.includes(command.name()))) {
     const former = new Option(flags).hideHelp()
-    command.addOption(former).on(`option:${former.name()}`, (value: string) => command.setOptionValue(present, value))
+    // The event makes the value count as one of the present option, also if that is given twice.
+    const passOn = (value: string) => (command as Command & EventEmitter).emit(`option:${present}`, value)
+    command.addOption(former).on(`option:${former.name()}`, passOn)
   }
 }

@@ -17,7 +17,7 @@ import { addFormerOptions } from './former-options.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
 import { withAdvice } from './misplaced-words.ts'
-import { warnOfRepeatedOptions } from './repeated-options.ts'
+import { refuseRepeatedOptions } from './repeated-options.ts'
 import { addRun } from './run-command.ts'
 import { omitFromHelp } from './short-help.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
@@ -86,7 +86,7 @@ function addGuidance(command: Command, path: readonly string[]): void {
       ['\nExamples:', ...examples.map((example) => `  ${ordealCommand()} ${example}`)].join('\n'),
     )
     .configureOutput({ outputError: (message, write) => write(withAdvice(message, command)) })
-  warnOfRepeatedOptions(command)
+  refuseRepeatedOptions(command)
   for (const child of command.commands) addGuidance(child, [...path, child.name()])
 }
 

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
-import { printMessage } from '../terminal/output.ts'
+import { UsageError } from '../../core/errors.ts'
 
-/** Makes the command warn when one value of an option replaces another. The warning quotes neither, since they may hold secrets. */
-export function warnOfRepeatedOptions(command: Command): void {
+/** Makes the command refuse a value of an option that would replace another. The error quotes neither, since they may hold secrets. */
+export function refuseRepeatedOptions(command: Command): void {
   for (const option of command.options) {
     const flag = `--${option.name()}`
     const values = new Map<string, string>()
@@ -11,8 +11,10 @@ export function warnOfRepeatedOptions(command: Command): void {
       const isVariable = flag === '--env' && value.includes('=')
       if (!isVariable && Array.isArray(command.getOptionValue(option.attributeName()))) return
       const what = isVariable ? `${flag} ${value.split('=')[0]}` : flag
-      const advice = flag === '--nemesis' ? '; to have both, join them with a comma' : ''
-      if ((values.get(what) ?? value) !== value) printMessage(`warning: only the last ${what} counts${advice}`)
+      if ((values.get(what) ?? value) !== value)
+        throw new UsageError('NOT_TOGETHER', `${what} takes one value, but is given two`, {
+          hint: flag === '--nemesis' ? 'To have both, join them with a comma: --nemesis kill,pause' : 'Remove one.',
+        })
       values.set(what, value)
     })
   }

@@ -32,7 +32,7 @@ export function checksOf({ scenario, system, spec }: Attempted): AttemptChecks {
   const background = backgroundOf(spec, system, 0)
   if (background === undefined)
     return {
-      checkers: spec.weakReads ? [] : checkers,
+      checkers: spec.weakReads ? ['written-values'] : checkers,
       facts: { schema, model, requestedFaults: [], expectsFinalPhase: true, flushesWrites: true },
     }
   const { workload } = background

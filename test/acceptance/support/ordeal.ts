@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { rounded } from '../../bench/numbers.ts'
+import { withoutOverridden } from '../../support/overriding.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
 export const SHIM = join(ROOT, 'harness', 'cli', 'ordeal.js')
@@ -16,7 +17,7 @@ export function currentCommit() {
  */
 export function ordeal(args, out, environment = {}) {
   const started = performance.now()
-  const { status, stdout, stderr } = spawnSync(process.execPath, [SHIM, ...args.split(' ')], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [SHIM, ...withoutOverridden(args.split(' '))], {
     cwd: out,
     encoding: 'utf8',
     env: { ...process.env, ...environment },

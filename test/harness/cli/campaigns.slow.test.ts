@@ -102,7 +102,7 @@ describe('ordeal shrink', () => {
 
 describe('ordeal bugs', () => {
   it('catches every planted bug by its known seeds and by its script, which all pass without the bug', async () => {
-    const { exitCode, stdout } = await ordealHere(['bugs', ...ONE_WORKER])
+    const { exitCode, stdout } = await ordealHere(['bugs'])
     expect(stdout).toContain(`${BUGS.length} of ${BUGS.length} bugs found, by cases that pass without the bug`)
     expect(stdout).toContain(`\n${Object.keys(FIRST_CLIENT_SEEDS).length} of ${BUGS.length} bugs found from the`)
     expect(stdout).not.toContain('✗')
@@ -132,13 +132,13 @@ describe('ordeal bugs', () => {
   })
 
   it('says in its JSON which seeds are those of standard cases', async () => {
-    const { stdout } = await ordealHere(['bugs', 'ack-on-leader-write', 'vote-before-fsync', '--json', ...ONE_WORKER])
+    const { stdout } = await ordealHere(['bugs', 'ack-on-leader-write', 'vote-before-fsync', '--json'])
     expect(JSON.parse(stdout).map(({ standard }) => standard)).toEqual([true, undefined])
   })
 
-  it('warns that a budget needs --search', async () => {
+  it('refuses a budget without --search', async () => {
     const { exitCode, stderr } = await ordealHere(['bugs', BUG, '--budget', '5'])
-    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('no effect without --search')])
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('no effect without --search')])
   })
 
   it('exits with 1 if a bug is not found within the budget', async () => {
