@@ -1,9 +1,9 @@
 /** Finds the secrets of the user's program, so that they are hidden wherever an instance prints them. */
 import { resolve } from 'node:path'
 import { parseEnv } from 'node:util'
-import { noteOnlyToHide, noteSecrets } from '../core/hide-secrets.ts'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { restoreSecrets } from '../core/secrets.ts'
-import { textOf } from '../runtime/docker/compose/project-secrets.ts'
+import { noteNamedFiles, textOf } from '../runtime/host/file-secrets.ts'
 import type { AppProgram } from './instance.ts'
 
 const FOLDER = /(?:^|[\s;&(])cd\s+(?:'([^']+)'|"([^"]+)"|([^\s;&|)]+))/g
@@ -14,7 +14,7 @@ export function noteProgramSecrets({ command, env = {} }: Pick<AppProgram, 'comm
   const typed = restoreSecrets(command, process.env)
   const named = (pattern: RegExp) => [...typed.matchAll(pattern)].map(([, ...spellings]) => spellings.join(''))
   for (const folder of ['.', ...named(FOLDER)])
-    for (const file of ['.env', ...named(ENV_FILE)])
-      noteSecrets(parseEnv(textOf(resolve(folder, file))), [], noteOnlyToHide)
-  noteSecrets(env, [typed], noteOnlyToHide)
+    for (const file of ['.env', ...named(ENV_FILE)]) noteSecrets(parseEnv(textOf(resolve(folder, file))))
+  noteSecrets(env, [typed])
+  noteNamedFiles(env)
 }

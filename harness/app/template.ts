@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import type { Message } from '../contracts/service-support.ts'
 import { UsageError } from '../core/errors.ts'
-import { noteAssigned } from '../core/hide-secrets.ts'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { restoreSecrets } from '../core/secrets.ts'
 import { isTemplateText, requestOf } from '../core/service.ts'
 import { readUsersText } from '../plugins/data-file.ts'
@@ -25,7 +25,7 @@ export function readTemplate(stored: string = USUAL, from?: string): Template {
   if (!isText && (!existsSync(given) || statSync(given).isDirectory())) throw refuse('there is no such file')
   const text = isText ? given : readUsersText(given, refuse)
   // A file is not stored, but the service may log what it is sent.
-  noteAssigned(text)
+  noteSecrets({}, [text])
   if (!text.includes(ID) && !hasIdInPath)
     throw refuse(`the ${isText ? 'text' : 'file'} has no ${ID}, so no result could be matched with its input`)
   const [front = '', lines = ''] = FRONT_MATTER.exec(text) ?? []

@@ -2,16 +2,15 @@
  * Hides the secrets that this process has come across. Every message and text log from outside passes through here before it is shortened,
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
-import { holdsSecret, LITERAL, passwordInLogin, replaceAssigned } from './recognise-secrets.ts'
+import { holdsSecret, passwordInLogin, replaceSpelledOut, UNNAMED } from './recognise-secrets.ts'
 import { unlessThrown } from './unless-thrown.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
 
 /** Shorter secrets are not hidden, because they would match ordinary text by chance. */
 export const LENGTH_MIN = 4
+const BASE64_LENGTH_MIN = 8
 export const PLACEHOLDER: RegExp = /\{secret:(\w+)\}/g
-/** The NAME in the placeholder `{secret:NAME}` for a secret that does not come from an environment variable. */
-const UNNAMED = 'password'
 /** Matches passwords such as `1234` or `postgres`, which also occur as ordinary text. */
 const ORDINARY = /^([a-z]{1,8}|\d{1,8})$/
 /** Matches timestamps, which are never redacted, even for a password such as `2024`, because reports sort log lines by them. */
@@ -20,39 +19,28 @@ const IN_URL = /(:\/\/[^\s/:@"']*:)(?!\{secret:\w+\}@)[^\s/"',]+@/g
 
 /** This maps each spelling of a secret to its name. The runs of a suite share it, as they share their reports. */
 const names = new Map<string, string>()
-/**
- * These spellings are hidden like all others, but neither refuse a plan nor change the identity of a suite's cell. Release 0.6.0 did not
- * recognise them, and its plans and baselines must stay valid.
- */
-const onlyHidden = new Set<string>()
+const listeners = new Set<() => void>()
 const identifiers = new Set<string>()
 let patterns: { readonly all: RegExp; readonly distinctive: RegExp } | undefined
 
 /** Notes the secrets in these variables and commands. */
-export function noteSecrets(
-  variables: Variables,
-  commands: readonly (string | readonly string[])[] = [],
-  note: typeof noteSecret = noteSecret,
-): void {
+export function noteSecrets(variables: Variables, commands: readonly (string | readonly string[])[] = []): void {
   for (const command of commands) {
-    const words = typeof command === 'string' ? [command] : [command.map(quoted).join(' '), ...command]
-    for (const [value] of words.flatMap((word) => [...word.matchAll(LITERAL)]))
-      if (!isSecret(value) && holdsSecret(UNNAMED, value)) note(UNNAMED, value)
-    for (const word of words) noteAssigned(word)
+    const texts = typeof command === 'string' ? [command] : [command.map(quoted).join(' '), ...command]
+    for (const text of texts) replaceSpelledOut(text, noteSpelledOut)
   }
   for (const [name, value] of Object.entries(variables)) {
     if (typeof value !== 'string') continue
-    noteSecrets({}, [value], note)
-    note(UNNAMED, passwordInLogin(name, value) ?? '')
-    if (holdsSecret(name, value)) note(name, value)
+    // The value of a header may begin with a scheme such as Bearer, which is no part of the secret.
+    noteSecrets({}, [/authorization$/i.test(name) ? `${name}: ${value}` : value])
+    noteSecret(UNNAMED, passwordInLogin(name, value) ?? '')
+    if (holdsSecret(name, value)) noteSecret(name, value)
   }
 }
 
-export function noteAssigned(command: string): void {
-  replaceAssigned(command, (name, value) => {
-    noteOnlyToHide(name, value)
-    return value
-  })
+function noteSpelledOut(name: string, value: string): string {
+  if (!isSecret(value) && holdsSecret(UNNAMED, value)) noteSecret(name, value)
+  return value
 }
 
 function quoted(word: string): string {
@@ -60,22 +48,23 @@ function quoted(word: string): string {
 }
 
 export function noteSecret(name: string, value: string): void {
-  for (const spelling of spellingsOf(value)) {
-    onlyHidden.delete(spelling)
-    noteSpelling(name, spelling)
-  }
+  const known = names.size
+  for (const spelling of [value, passwordInBasic(value)].flatMap(spellingsOf))
+    names.set(spelling, name.replace(/\W/g, '_'))
+  if (names.size === known) return
+  patterns = undefined
+  for (const listener of listeners) listener()
 }
 
-export function noteOnlyToHide(name: string, value: string): void {
-  for (const spelling of spellingsOf(value).filter((each) => !isSecret(each))) {
-    onlyHidden.add(spelling)
-    noteSpelling(name, spelling)
-  }
+/** Calls `listener` whenever a further secret becomes known, until the returned function is called. */
+export function onNewSecret(listener: () => void): () => void {
+  listeners.add(listener)
+  return () => void listeners.delete(listener)
 }
 
-function noteSpelling(name: string, spelling: string): void {
-  if (!names.has(spelling)) patterns = undefined
-  names.set(spelling, name.replace(/\W/g, '_'))
+/** HTTP's basic authentication sends `name:password` in base64, and a server may log the decoded password. */
+function passwordInBasic(value: string): string {
+  return /^[\w.@-]+:([ -~]+)$/.exec(unlessThrown(() => atob(value), ''))?.[1] ?? ''
 }
 
 /** Returns a secret in each encoding that logs may use, line by line, because a log puts a timestamp before each line. */
@@ -89,9 +78,21 @@ function spellingsOf(value: string): readonly string[] {
     const json = JSON.stringify(line).slice(1, -1)
     // Go escapes these characters too, and a report decodes a line of JSON before it quotes it.
     const ofGo = json.replaceAll(/[&<>]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
-    return [line, bytes, encodeURIComponent(line), decoded, json, ofGo]
+    return [line, bytes, encodeURIComponent(line), decoded, json, ofGo, ...inBase64(bytes)]
   })
   return spellings.filter(({ length }) => length >= LENGTH_MIN)
+}
+
+/**
+ * Base64 encodes three bytes at a time, so a secret within a longer text has one of three encodings. Their first and last characters
+ * also depend on the neighbouring bytes, and are left out.
+ */
+function inBase64(bytes: string): readonly string[] {
+  const within = [0, 1, 2].map((offset) =>
+    btoa(' '.repeat(offset) + bytes).slice(Math.ceil((offset * 4) / 3), Math.floor(((offset + bytes.length) * 4) / 3)),
+  )
+  const encodings = [btoa(bytes), ...within].filter(({ length }) => length >= BASE64_LENGTH_MIN)
+  return encodings.flatMap((each) => [each, each.replaceAll('+', '-').replaceAll('/', '_')])
 }
 
 /** Registers names of services, images and files. A password that occurs within such a name is not redacted in ordeal's own messages. */
@@ -100,9 +101,8 @@ export function noteIdentifiers(words: readonly string[]): void {
   patterns = undefined
 }
 
-/** Returns false for a secret that is only hidden. */
 export function isSecret(value: string): boolean {
-  return names.has(value) && !onlyHidden.has(value)
+  return names.has(value)
 }
 
 /** Hides all known secrets and the passwords of URLs in what a server, a client or a command has printed. */

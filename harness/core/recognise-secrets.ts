@@ -1,4 +1,5 @@
 /** Recognises a secret by the name of its variable, or by its position in a command or a URL. */
+import { SECRET_ARGUMENT } from './secret-arguments.ts'
 
 const WORD =
   '(?:password|passwd|passphrase|requirepass|masterauth|(?<![a-z])(?:pass|pw)|_pwd|secret|token|(?:api|access|secret|private)[_-]?key)'
@@ -10,9 +11,16 @@ export const PRIVATE_NAME: RegExp = /key|pass|pwd|pw(?![a-z])|(?<![a-z])pin$|sec
 const LIKELY_NAME =
   /passw|secret|(?<![a-z])(pass|pw|token)(?![a-z])|((?<!by)pass|pwd|pw|(?<![a-z])pin|keys?|auth|creds?|credentials?|salt|cookie)(_\d+)?$/i
 const SETTING_NAME =
-  /^(old)?pwd$|(routing|partition|public|primary|cache)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
+  /^(old)?pwd$|(routing|partition|public|primary|cache|sort|shard|idempotency)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
 const SWITCH = /^(true|false|none|null|enabled|disabled|required)$/i
 const PATH = /^[.~]?(\/[a-z\d_.-]+){2,}$/
+
+/** Passwords have letters and digits next to each other, which words, numbers, versions, hosts and paths rarely do. */
+const RANDOM = /^(?=.*([a-z]\d|\d[a-z]))(?!v?\d+(\.|[a-z]{1,3}$))[^\s/:,]{8,}$/i
+
+export function looksRandom(value: string): boolean {
+  return RANDOM.test(value)
+}
 
 /** A JAAS configuration lists each account as user_NAME="PASSWORD". */
 const JAAS = 'LoginModule[^]*\\s(?:user_[\\w.@-]+|password)\\s*=\\s*'
@@ -26,7 +34,7 @@ const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-)|${JAAS}|${LOGIN}$
  * Matches secrets that a shell command contains literally, as in `--password hunter2`. It skips text that the shell
  * will expand, such as "$PASSWORD", which reveals nothing.
  */
-export const LITERAL: RegExp = new RegExp(
+const LITERAL: RegExp = new RegExp(
   [
     `(?<=${NAMED}'|${LOGIN}'${ACCOUNT})[^']+`,
     `(?<=${NAMED}"|${LOGIN}"${ACCOUNT})(?![$\`])(?:\\\\.|[^"\\\\])+`,
@@ -41,6 +49,9 @@ export const LITERAL: RegExp = new RegExp(
 export function passwordInLogin(name: string, value: string): string | undefined {
   return /(^|[_.-])user$/i.test(name) ? new RegExp(`^${ACCOUNT}(.+)`).exec(value)?.[1] : undefined
 }
+
+/** The name of a secret that only its position reveals. */
+export const UNNAMED = 'password'
 
 export function holdsSecret(name: string, value: string): boolean {
   if (passwordInLogin(name, value) !== undefined) return true
@@ -106,11 +117,21 @@ function replaceInFields(text: string, fields: readonly RegExp[], replace: Repla
   return fields.reduce((rest, field) => rest.replace(field, replaceField), text)
 }
 
+/** Replaces every secret that a command or a message reveals by itself, whether by its position or by a name that it is given. */
+export function replaceSpelledOut(text: string, replace: Replace): string {
+  const unlessHidden = (value: string) => (value.includes('{secret:') ? value : replace(UNNAMED, value))
+  return replaceAssigned(text.replace(SECRET_ARGUMENT, unlessHidden).replace(LITERAL, unlessHidden), replace)
+}
+
+export function spellsOut(text: string): boolean {
+  return replaceSpelledOut(text, () => '') !== text
+}
+
 /**
  * Replaces the values that a command or a message gives to variables, headers, cookies and fields of JSON whose names mark them as
  * secrets, as in `STRIPE_KEY=x ./billing`.
  */
-export function replaceAssigned(text: string, replace: Replace): string {
+function replaceAssigned(text: string, replace: Replace): string {
   const unlessExpanded: Replace = (name, value) => (EXPANDED.test(value) ? value : replace(name, value))
   const hidden = replaceInFields(replaceInFields(text, LITERAL_FIELDS, replace), SHELL_FIELDS, unlessExpanded)
   return replaceInVariables(hidden, replace)

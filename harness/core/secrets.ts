@@ -6,19 +6,15 @@ import { UsageError } from './errors.ts'
 import {
   escaped,
   hideInOwnText,
-  isSecret,
   LENGTH_MIN,
-  noteAssigned,
+  noteSecret,
   noteSecrets,
   PLACEHOLDER,
   replaceDistinctive,
 } from './hide-secrets.ts'
-import { LITERAL, PRIVATE_NAME, passwordInLogin, replaceAssigned, SECRET_VARIABLE } from './recognise-secrets.ts'
+import { PRIVATE_NAME, passwordInLogin, replaceSpelledOut, SECRET_VARIABLE, spellsOut } from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
-
-/** The variables with this prefix hold the secrets that are only hidden (hide-secrets.ts). No rule takes their names for those of secrets. */
-const HIDDEN = 'ORDEAL_HIDDEN_'
 
 /**
  * Replaces in the text the values of environment variables with names such as PGPASSWORD or API_TOKEN by
@@ -39,25 +35,21 @@ export function hideInStoredError(text: string, environment: Readonly<Environmen
   return withPlaceholders(hideInOwnText(text), environment)
 }
 
-/**
- * Hides the secrets in a shell command. Secrets that are spelled out in it are added to `environment` as
- * ORDEAL_SECRET_1 or ORDEAL_HIDDEN_1, and so on.
- */
+/** Hides the secrets in a shell command. Secrets that are spelled out in it are added to `environment` as ORDEAL_SECRET_1, and so on. */
 export function moveSecrets(command: string, environment: Environment): string {
-  const moved = command.replace(LITERAL, (value) =>
-    value.includes('{secret:') ? value : moveSecret(value, environment),
-  )
   // A repeated run has only the placeholders, but its logs must hide the same values.
-  noteAssigned(restoreHidden(moved, environment))
-  return replaceAssigned(withKnownMoved(moved, environment), (_, value) => moveHidden(value, environment))
+  for (const [, name = ''] of command.matchAll(PLACEHOLDER)) noteSecret(name, environment[name] ?? '')
+  noteSecrets({}, [command])
+  return withKnownMoved(
+    replaceSpelledOut(command, (_, value) => moveSecret(value, environment)),
+    environment,
+  )
 }
 
 /** Returns true if a command contains a secret that its position, the environment or a compose file reveals. */
 export function spellsOutSecret(command: string, environment: Readonly<Environment>): boolean {
   noteSecrets(environment)
-  const text = command.replace(PLACEHOLDER, '$$_')
-  const hasLiteral = text.match(LITERAL)?.some((value) => value !== '$_') === true
-  return hasLiteral || replaceDistinctive(text, (secret) => (isSecret(secret) ? '' : secret)) !== text
+  return spellsOut(command) || replaceDistinctive(command, () => '') !== command
 }
 
 /** Returns true if a variable's name or value suggests that the value spells out a secret. */
@@ -65,7 +57,7 @@ export function isPrivateVariable(name: string, value: string): boolean {
   if (value.replace(PLACEHOLDER, '') === '') return false
   if (passwordInLogin(name, value) !== undefined) return true
   // Mask $ and backticks before matching: no shell expands this value, so they may be part of a literal secret.
-  return PRIVATE_NAME.test(name) || value.replace(/[$`]/g, '_').search(LITERAL) !== -1
+  return PRIVATE_NAME.test(name) || spellsOut(value.replace(/[$`]/g, '_'))
 }
 
 /**
@@ -79,32 +71,20 @@ export function moveVariable(name: string, value: string, environment: Environme
 
 /** A secret from a compose file may also appear in a command, without a flag or variable name that marks it as one. */
 function withKnownMoved(text: string, environment: Environment): string {
-  return replaceDistinctive(withPlaceholders(text, environment), (secret) =>
-    (isSecret(secret) ? moveSecret : moveHidden)(secret, environment),
-  )
-}
-
-function moveHidden(value: string, environment: Environment): string {
-  let number = 1
-  while ((environment[HIDDEN + number] ?? value) !== value) number += 1
-  environment[HIDDEN + number] = value
-  return `{secret:${HIDDEN}${number}}`
-}
-
-/** Puts back the secrets that are only hidden, and leaves all other placeholders. */
-export function restoreHidden(text: string, environment: Readonly<Environment>): string {
-  return text.replace(
-    PLACEHOLDER,
-    (whole, name: string) => (name.startsWith(HIDDEN) ? environment[name] : whole) ?? whole,
-  )
+  return replaceDistinctive(withPlaceholders(text, environment), (secret) => moveSecret(secret, environment))
 }
 
 function moveSecret(value: string, environment: Environment): string {
+  const name = secretsOf(environment).find((secret) => secret.value === value)?.name
+  return name === undefined ? numberedPlaceholder(value, environment) : `{secret:${name}}`
+}
+
+/** Keeps the value in the first of the variables ORDEAL_SECRET_1, ORDEAL_SECRET_2 and so on that is free or has it already. */
+export function numberedPlaceholder(value: string, environment: Environment): string {
   let number = 1
-  while (environment[`ORDEAL_SECRET_${number}`] !== undefined) number += 1
-  const name = secretsOf(environment).find((secret) => secret.value === value)?.name ?? `ORDEAL_SECRET_${number}`
-  environment[name] = value
-  return `{secret:${name}}`
+  while ((environment[`ORDEAL_SECRET_${number}`] ?? value) !== value) number += 1
+  environment[`ORDEAL_SECRET_${number}`] = value
+  return `{secret:ORDEAL_SECRET_${number}}`
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Case } from '../core/case.ts'
 import { UsageError } from '../core/errors.ts'
 import { dashed, type TypedOptions } from '../core/option-rows.ts'
 import { parseAttemptSpec } from '../core/results/attempt-schema.ts'
+import { requireSecretsOf } from '../plugins/code-secrets.ts'
 import { systemsOf } from '../plugins/load-plugins.ts'
 import { inFile } from '../run/store/reader.ts'
 import { SCHEDULE_FILE, SCRIPT_FILE, storedKind } from '../run/store/store.ts'
@@ -44,12 +45,14 @@ export async function prepareRepetition(
     const file = join(path, SCRIPT_FILE)
     const parsed = inFile(file, () => parseAttemptSpec(stored.spec))
     const { spec, plugins } = await admit(path, parsed, trust)
+    requireSecretsOf(plugins.flatMap(({ files }) => files))
     return {
       kind: 'attempt',
       prepared: { ...inFile(file, () => prepareAgain(spec, systemsOf(plugins))), copies: plugins },
     }
   }
   const { spec, plugins } = await admit(path, stored.scenario, trust)
+  requireSecretsOf(plugins.flatMap(({ files }) => files))
   const { planned } = readCase(path)
   const parts = partsOf(planned, systemsOf(plugins))
   return { kind: 'case', planned, execute: (out) => keepCase(planned, parts, out, spec.name, plugins) }

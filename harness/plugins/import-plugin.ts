@@ -5,11 +5,13 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import * as nodeModule from 'node:module'
-import { dirname, join, resolve, sep } from 'node:path'
+import { dirname, join, relative, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isPlan } from '../contracts/plan.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
+import { unlessThrown } from '../core/unless-thrown.ts'
+import { lacksSecrets, noteSecretsOfCode, readCopy } from './code-secrets.ts'
 import { inFolder } from './define-system.ts'
 
 /** A user's code, as it was when it was loaded. */
@@ -54,7 +56,7 @@ export function fileWithWord(text: string): { readonly from: string; readonly wo
  */
 const imported = new Map<string, UserCode['files']>()
 
-/** Maps the URL of each stored copy of the user's code to the URL of the plugin's original file. */
+/** Maps the URL of each stored copy of the user's code to the URL of its original file. */
 const originals = new Map<string | undefined, string>()
 
 /** The URLs of the TypeScript files of a CommonJS project that were loaded as modules. They may import more such files later. */
@@ -70,7 +72,7 @@ const resolveImport: nodeModule.ResolveHookSync = (specifier, context, next) => 
   if (original === undefined) return next(specifier, context)
   if (specifier.startsWith('.')) {
     const found = next(specifier, context)
-    originals.set(found.url, original)
+    originals.set(found.url, new URL(relative(dirname(parentURL ?? ''), found.url), original).href)
     return found
   }
   try {
@@ -91,11 +93,30 @@ function hook(): void {
       const parent = context.parentURL?.startsWith('file:') === true ? fileURLToPath(context.parentURL) : ''
       if (noted?.has(parent) === true && found.url.startsWith('file:')) {
         const file = fileURLToPath(found.url)
-        if (!file.includes(`${sep}node_modules${sep}`)) noted.add(file)
+        if (!file.includes(`${sep}node_modules${sep}`)) noteFile(noted, file)
       }
       if (!isModuleInCommonJs(found, context.parentURL)) return found
       loadedAsModules.add(found.url)
       return { ...found, format: 'module-typescript' }
+    },
+  })
+}
+
+/** Returns the text of a user's file, or that of a stored copy with its secrets. */
+function textOf(file: string): string {
+  const original = originals.get(pathToFileURL(file).href)
+  return readCopy(file, original && fileURLToPath(original))
+}
+
+/** Adds a file to those of the plugin. Node gets a hook only for a copy that lacks secrets, since such a hook sees every module. */
+function noteFile(files: Set<string>, file: string): void {
+  if (files.has(file)) return
+  files.add(file)
+  if (!lacksSecrets(unlessThrown(() => readFileSync(file, 'utf8'), ''))) return
+  nodeModule.registerHooks({
+    load: (url, context, next) => {
+      const loaded = next(url, context)
+      return url.startsWith('file:') && fileURLToPath(url) === file ? { ...loaded, source: textOf(file) } : loaded
     },
   })
 }
@@ -167,7 +188,8 @@ async function importAlone(
   const file = at ?? fileOf(path)
   if (at !== undefined && at !== resolve(path)) originals.set(pathToFileURL(at).href, pathToFileURL(path).href)
   // The files of a package are not stored, because its name is enough to find it again.
-  const files = new Set(isPluginPath(path) ? [file] : [])
+  const files = new Set<string>()
+  if (isPluginPath(path)) noteFile(files, file)
   noted = files
   let module: Module
   try {
@@ -191,7 +213,8 @@ async function importAlone(
   } finally {
     noted = undefined
   }
-  const code = imported.get(file) ?? [...files].map((each) => ({ path: each, text: readFileSync(each, 'utf8') }))
+  const code = imported.get(file) ?? [...files].map((each) => ({ path: each, text: textOf(each) }))
+  for (const { text } of code) noteSecretsOfCode(text)
   imported.set(file, code)
   return { from: path, module, files: code }
 }

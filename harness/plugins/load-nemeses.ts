@@ -17,6 +17,7 @@ import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
 import { declaredParameters } from '../core/plan/declaration.ts'
 import { quoted } from '../core/replay-command.ts'
+import { requireSecretsOf } from './code-secrets.ts'
 import { defaultExport, importModule, isScript, type Module } from './import-plugin.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 
@@ -68,8 +69,7 @@ export class FaultFiles {
     for (const path of paths) {
       const file = this.fileOf(path)
       requireScript(path, file)
-      const exports =
-        this.#exports.get(resolve(path)) ?? exportsOf(path, file, (await importModule(path, file, ERRORS)).module)
+      const exports = this.#exports.get(resolve(path)) ?? (await importExports(path, file))
       this.#exports.set(resolve(path), { file, ...exports })
       this.#own.set(path, exports.families)
     }
@@ -79,6 +79,12 @@ export class FaultFiles {
 }
 
 type Exports = { readonly families: readonly FaultFamily[]; readonly plans: ReadonlyMap<string, Plan> }
+
+async function importExports(path: string, file: string): Promise<Exports> {
+  const { module, files } = await importModule(path, file, ERRORS)
+  requireSecretsOf(files)
+  return exportsOf(path, file, module)
+}
 
 /** A file that exports a plan contributes every fault family that it exports, and every family that was passed to its plans. */
 function exportsOf(path: string, file: string, module: Module): Exports {

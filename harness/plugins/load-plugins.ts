@@ -4,11 +4,11 @@
  * array of them. Each part is validated before anything starts.
  */
 
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import type { AddedParts } from './add-parts.ts'
+import { readCopy } from './code-secrets.ts'
 import { importPlugin, isPluginPath, type UserCode } from './import-plugin.ts'
 import { nameTaken } from './shape.ts'
 
@@ -57,7 +57,7 @@ export function refuseNamesakes(systems: readonly System[], from: string): void 
  * runs may hold different versions of a plugin, but a process loads each path only once.
  */
 function refuseOtherCode({ from, files: [main] }: LoadedPlugin, at: string | undefined): void {
-  if (at === undefined || main === undefined || readFileSync(at, 'utf8') === main.text) return
+  if (at === undefined || main === undefined || readCopy(at, from) === main.text) return
   throw new UsageError('PLUGIN_CHANGED', `two of the runs were made with different versions of ${from}`, {
     hint: 'Run them one at a time.',
   })

@@ -3,7 +3,7 @@
  * original files have changed or gone. Packages are not stored.
  *
  *     plugins.json       [{ "from": "./mykv.ts", "file": "plugins/mykv.ts" }]
- *     plugins/mykv.ts    the file as it was loaded, beside the files that it imports
+ *     plugins/mykv.ts    the file as it was loaded but without secrets, beside the files that it imports
  *     plugins/2/...      the files of a second plugin
  *
  * Fault families have a separate list, `nemeses.json`, which includes each file's hash. ordeal 0.1.0 writes and reads
@@ -15,6 +15,7 @@ import { dirname, join, relative, sep } from 'node:path'
 import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
 import type { RunStore } from '../run/store/store.ts'
+import { withoutSecretsInCode } from './code-secrets.ts'
 import type { UserCode } from './import-plugin.ts'
 
 /** The name of both the JSON list and the folder in which a run stores this kind of code. */
@@ -36,8 +37,9 @@ export function keepCode(
   const list = codes.map(({ from, files }, i) => {
     const root = commonFolder(files.map(({ path }) => path))
     const places = files.map(({ path }) => join(kind, i === 0 ? '' : String(i + 1), relative(root, path)))
-    for (const [at, { text }] of files.entries()) store.writeText(places[at] as string, text)
-    const hash = kind === 'plugins' ? {} : { sha256: sha256(files[0]?.text ?? '') }
+    const texts = files.map(({ text }) => withoutSecretsInCode(text))
+    for (const [at, text] of texts.entries()) store.writeText(places[at] as string, text)
+    const hash = kind === 'plugins' ? {} : { sha256: sha256(texts[0] ?? '') }
     return { from, file: places[0] as string, ...hash }
   })
   store.writeJson(`${kind}.json`, list)

@@ -17,6 +17,7 @@ import {
 import { homedir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
 import { type RunStore, SCENARIO_FILE, SCRIPT_FILE } from '../run/store/store.ts'
+import { withoutSecretsInCode } from './code-secrets.ts'
 import { type Demanding, demandsOf, toExecute, toRunInNode, toStart } from './demands.ts'
 import type { UserCode } from './import-plugin.ts'
 import { keepCode, listIn } from './plugin-files.ts'
@@ -30,23 +31,33 @@ export type Signed = { readonly demands: readonly string[]; readonly files: read
 
 const NOTHING: Signed = { demands: [], files: [] }
 
+type RunCode = {
+  readonly plugins: readonly UserCode[]
+  readonly nemeses?: readonly UserCode[]
+  readonly planFiles?: readonly UserCode[] | undefined
+}
+
 /**
- * Copies the user's code into the run's folder, and signs it together with the `commands` that the fault plans run on
+ * Copies the user's code and plans into the run's folder, and signs the code together with the `commands` that the fault plans run on
  * nodes. Returns the path of the copy of each of `nemeses`. Errors in writing the folder are passed on.
  */
 export function keepSigned(
-  store: Pick<RunStore, 'directory' | 'writeJson' | 'writeText'>,
-  { nemeses = [], plugins }: { readonly nemeses?: readonly UserCode[]; readonly plugins: readonly UserCode[] },
+  store: Pick<RunStore, 'directory' | 'writeJson' | 'writeText' | 'writeAtEachSecret'>,
+  { nemeses = [], plugins, planFiles = [] }: RunCode,
   commands: readonly (readonly string[])[] = [],
 ): ReadonlyMap<string, string> {
-  const copies = keepCode(store, 'nemeses', nemeses)
-  keepCode(store, 'plugins', plugins)
-  if (commands.length > 0) store.writeText(COMMANDS_FILE, JSON.stringify(commands))
-  const { directory } = store
-  const demands = [...demandsIn(directory), ...commands.map(toRunInNode)]
-  const signature = signatureOf(directory, { files: codeIn(directory), demands })
-  if (signature !== undefined) store.writeText(SIGNATURE_FILE, `${signature}\n`)
-  return copies
+  // A definition reveals its secrets only when its nodes start, which is after the first copies are made.
+  return store.writeAtEachSecret(() => {
+    const copies = keepCode(store, 'nemeses', nemeses)
+    keepCode(store, 'plugins', plugins)
+    keepCode(store, 'plans', planFiles)
+    if (commands.length > 0) store.writeText(COMMANDS_FILE, withoutSecretsInCode(JSON.stringify(commands)))
+    const { directory } = store
+    const demands = [...demandsIn(directory), ...commands.map(toRunInNode)]
+    const signature = signatureOf(directory, { files: codeIn(directory), demands })
+    if (signature !== undefined) store.writeText(SIGNATURE_FILE, `${signature}\n`)
+    return copies
+  })
 }
 
 /** Returns the files and actions that a run folder's signature marks as trusted: none if the folder was changed or signed elsewhere. */

@@ -20,7 +20,7 @@ import {
 import { UsageError } from '../core/errors.ts'
 import type { TypedOptions } from '../core/option-rows.ts'
 import { parseSettings } from '../core/option-values.ts'
-import { holdsSecret, LITERAL } from '../core/recognise-secrets.ts'
+import { holdsSecret, spellsOut } from '../core/recognise-secrets.ts'
 import { isSetting, readConfigFiles, valuesOf } from '../plugins/vendor-config.ts'
 import { safetyValue } from './safety-settings.ts'
 
@@ -201,8 +201,7 @@ export function ruleFor(configurable: Configurable, context: ConfigContext, name
   if (part === 'server' && context.isAttached) return { kind: 'refused', reason: OWN_SERVERS }
   const rule = configurable.rules(context).find(({ matches }) => matches.test(`${name}=${value}`))
   if (rule !== undefined) return rule
-  if (holdsSecret(name, value) || value.search(LITERAL) !== -1)
-    return { kind: 'not applied', reason: 'it may hold a secret' }
+  if (holdsSecret(name, value) || spellsOut(value)) return { kind: 'not applied', reason: 'it may hold a secret' }
   if (PLACEHOLDER.test(value)) return { kind: 'refused', reason: UNRESOLVED }
   // A line break would smuggle another setting into the server's file.
   if (!/^[\w.-]+$/.test(name) || /[^ -~]/.test(value))

@@ -11,6 +11,7 @@ import { planMistake } from '../core/plan/mistake.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { INLINE } from '../core/plan/text.ts'
 import type { PlanRequest } from '../core/scenario.ts'
+import { readCopy, requireSecretsOf } from '../plugins/code-secrets.ts'
 import { parseData } from '../plugins/data-file.ts'
 import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
 import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
@@ -166,7 +167,8 @@ class Loader {
   /** Loads a plan file. If `from` is the name of a built-in plan, `shipped` is its path. */
   async #file(from: string, shipped?: string): Promise<Found> {
     const path = shipped ?? this.#keptPlans.get(from) ?? from
-    const text = readPlanText(path)
+    const text = this.#keptPlans.has(from) ? readCopy(path, from) : readPlanText(path)
+    requireSecretsOf([{ path, text }])
     const parsed = parsePlanText(text, shipped === undefined ? from : `${from}.yaml`)
     // Load the custom fault files that the plan lists. For a stored run's plan they are already loaded, under their recorded paths.
     if (!this.#keptPlans.has(from)) await this.loadCode(familyPaths(parsed, from), runAround(path))

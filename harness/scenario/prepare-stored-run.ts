@@ -6,6 +6,7 @@ import { UsageError } from '../core/errors.ts'
 import { quoted, scenarioName } from '../core/replay-command.ts'
 import { type Scenario, withoutRandomFaults } from '../core/scenario.ts'
 import { attachedSystem } from '../plugins/attached-system.ts'
+import { requireSecretsOf } from '../plugins/code-secrets.ts'
 import { familiesWith } from '../plugins/load-nemeses.ts'
 import { loadPlugins, systemsOf } from '../plugins/load-plugins.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
@@ -100,6 +101,7 @@ export async function openStoredRun(path: string, trustPlugins: boolean, onMessa
     stored.plugins ?? [],
     folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
   )
+  requireSecretsOf(plugins.flatMap(({ files }) => files))
   const attached = stored.attached && attachedSystem(stored.attached, stored.workload)
   const ownSystems = [attached ?? [], systemsOf(plugins)].flat()
   const tested = inFile(file, () =>

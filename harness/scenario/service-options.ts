@@ -2,6 +2,7 @@
 
 import { faultFamily } from '../../nemesis/index.ts'
 import { brokerPlaceholders, placeholdersIn, relayedBy } from '../app/commands.ts'
+import { noteProgramSecrets } from '../app/program-secrets.ts'
 import { readTemplate } from '../app/template.ts'
 import type { ServiceSupport } from '../contracts/service-support.ts'
 import type { System } from '../contracts/system.ts'
@@ -79,6 +80,8 @@ export function furtherOutputs(to: string | readonly string[] = []): Pick<Scenar
 
 /** Returns the service's commands in the form in which a run may store them. */
 export function serviceWithoutSecrets(scenario: Scenario): Partial<Scenario> {
+  // The other commands may spell out a secret that only the service's files reveal.
+  if (scenario.app !== undefined) noteProgramSecrets({ command: scenario.app })
   const names = [...MAY_HAVE_SECRETS, ...(requestOf(scenario.from) ? (['from'] as const) : [])]
   const given = names.filter((name) => scenario[name] !== undefined)
   return Object.fromEntries(given.map((name) => [name, commandWithoutSecrets(scenario[name] ?? '')]))

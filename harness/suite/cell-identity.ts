@@ -5,14 +5,11 @@ import { optionsOfRun } from '../contracts/workload.ts'
 import { only } from '../core/configuration.ts'
 import { hasFields } from '../core/json.ts'
 import type { CellIdentity } from '../core/results/suite-result.ts'
-import { restoreHidden } from '../core/secrets.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 
 /** The scenario has its defaults filled in, so it makes no difference whether the suite spells them out. */
 export function identityOfRun({ scenario, system, workload, trials }: PreparedRun): CellIdentity {
-  const { version, upgradeTo, image, nodes, attached, nemeses, plans, producers, inFlight } = scenario
-  // A node's kind follows from the compose file, and the baselines of earlier releases were made without it.
-  const roles = scenario.roles?.map(({ kind: _, ...role }) => role)
+  const { version, upgradeTo, image, nodes, roles, attached, nemeses, plans, producers, inFlight } = scenario
   const { timeMs, rate, concurrency, deadlineMs, maxOutageMs, intensity, faultTime, quietTime, pace } = scenario
   // Settings with their default are left out, because some defaults depend on the time, and releases add settings.
   const table = optionsOfRun(system, workload)
@@ -40,8 +37,8 @@ export function identityOf(subject: object, details: object = {}): CellIdentity 
 
 function digestOf(value: object): string {
   const text = JSON.stringify(value, (_, each: unknown) => {
-    // The baselines of 0.6.0 were made from commands that still had these values.
-    if (typeof each === 'string') return restoreHidden(each, process.env)
+    // The number of a secret depends on the cells that were prepared before.
+    if (typeof each === 'string') return each.replaceAll(/(?<=\{secret:ORDEAL_SECRET_)\d+/g, '1')
     return hasFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each
   })
   return createHash('sha256').update(text).digest('hex').slice(0, 16)

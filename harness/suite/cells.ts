@@ -6,10 +6,8 @@
 import { assignmentsOf } from '../core/configuration.ts'
 import { UsageError } from '../core/errors.ts'
 import { hasFields } from '../core/json.ts'
-import { ROWS, rowsIn } from '../core/option-rows.ts'
+import { rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
-import { LITERAL, replaceAssigned } from '../core/recognise-secrets.ts'
-import { isPrivateVariable } from '../core/secrets.ts'
 import { takesAnyCluster } from '../execute/guarantees/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
 import {
@@ -24,6 +22,7 @@ import {
   textOf,
   valueForm,
 } from './cell-options.ts'
+import { type Mask, newMask } from './cell-secrets.ts'
 import { parseSeeds, RUNS_MAX } from './seeds.ts'
 
 /** The path to a value in a suite's definition, such as ['include', 2]. */
@@ -45,18 +44,16 @@ export type Suite = {
 }
 
 type Entry = { readonly place: ValuePath; readonly options: CellOptions }
-type Mask = (options: CellOptions) => CellOptions
 
 const CELLS_MAX = 10_000
-const MASKED = /hidden-\d+$/
 const SUITE_OPTIONS = ['matrix', 'include', 'exclude', 'budget', ...CELL_OPTIONS]
 const OF_CLUSTER = ['nodes', ...Object.keys(USERS_CLUSTER)]
 
 /**
  * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the
- * wrong value in `facts.place`.
+ * wrong value in `facts.place`. The suite's paths begin in `folder`.
  */
-export function expandSuite(definition: unknown, overrides: CellOptions = {}): Suite {
+export function expandSuite(definition: unknown, overrides: CellOptions = {}, folder = '.'): Suite {
   const { $schema: _, name, budget, matrix, include, exclude, ...rest } = fieldsOf(definition, 'a suite')
   const common = Object.entries(rest)
     .map(([option, value]) => at([option], () => cellOptions({ [option]: value }, SUITE_OPTIONS)))
@@ -65,7 +62,7 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}): S
   const entries = [...without(product, entriesOf(exclude, 'exclude'), common), ...entriesOf(include, 'include')]
   if (entries.length === 0) throw new UsageError('BAD_SUITE', 'the suite has no cell')
   const names = new Set<string>()
-  const mask = newMask()
+  const mask = newMask(folder)
   let runs = 0
   const cells = entries.map((entry) =>
     at(entry.place, () => {
@@ -150,32 +147,6 @@ function without(product: readonly Entry[], excluded: readonly Entry[], common: 
   return product.filter((cell) => !excluded.some((pattern) => matches(cell, pattern)))
 }
 
-/**
- * Returns a function that hides the secrets in `env` and in commands, because cell names are printed and stored. It numbers
- * the secrets of each variable or option, since a hash would let anybody test guesses.
- */
-function newMask(): Mask {
-  const seen = new Map<string, readonly string[]>()
-  const hidden = (name: string, value: string): string => {
-    const values = [...new Set(seen.get(name)).add(value)]
-    seen.set(name, values)
-    return `hidden-${values.indexOf(value) + 1}`
-  }
-  const maskVariable = (name: string, value: string) => (isPrivateVariable(name, value) ? hidden(name, value) : value)
-  const maskOption = (name: string, value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map((each) => maskOption(name, each))
-    if (typeof value !== 'string' || !ROWS.some(({ key, trust }) => key === name && trust === 'command')) return value
-    const masked = value.replace(LITERAL, (secret) => (secret.includes('{secret:') ? secret : hidden(name, secret)))
-    return replaceAssigned(masked, (variable, secret) =>
-      MASKED.test(secret) ? secret : hidden(`${name} ${variable}`, secret),
-    )
-  }
-  return ({ env = {}, ...others }) => ({
-    ...Object.fromEntries(Object.entries(others).map(([name, value]) => [name, maskOption(name, value)])),
-    env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, maskVariable(name, String(value))])),
-  })
-}
-
 function optionWords(options: CellOptions): readonly string[] {
   return Object.entries(options).flatMap(([key, value]) =>
     valueForm(key) === 'mapping' ? assignmentsOf(value as CellOptions['settings']) : `${key}=${byName(value)}`,
@@ -205,7 +176,11 @@ function cellOf(
       ...picked(options, (option) => valid.includes(option) && !ownOnly.includes(option)),
       ...picked(own, (option) => ownOnly.includes(option)),
     ])
-  const { name = nameOf(fitting(all), mask(own), axes), seeds, ...options } = fitting(combined(all, overrides))
+  const {
+    name = nameOf(mask(fitting(all)), mask(own, all.compose), axes),
+    seeds,
+    ...options
+  } = fitting(combined(all, overrides))
   return { name, place, options, ...(seeds !== undefined && { seeds: parseSeeds(seeds) }) }
 }
 

@@ -3,14 +3,16 @@
  * first run.
  */
 import { createHash } from 'node:crypto'
-import { parse, relative, resolve } from 'node:path'
+import { dirname, parse, relative, resolve } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { duration } from '../core/option-values.ts'
 import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from '../execute/ci-variables.ts'
 import { ordealVersion } from '../execute/version.ts'
+import { withoutSecretsInCode } from '../plugins/code-secrets.ts'
 import { byName } from './cell-options.ts'
 import { cellRunner } from './cell-runner.ts'
+import { newMask } from './cell-secrets.ts'
 import { type Cell, expandSuite, type ValuePath } from './cells.ts'
 import type { SuiteOutline } from './journal.ts'
 import type { CellRunner } from './runner-contract.ts'
@@ -55,7 +57,9 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
       throw new UsageError(error.code, `${path}:${line}: ${about}${message}`, { ...(hint && { hint }), facts })
     }
   }
-  const suite = await atLine([], '', () => expandSuite(definition, { ...(time && { time }), ...(seeds && { seeds }) }))
+  const overrides = { ...(time && { time }), ...(seeds && { seeds }) }
+  const folder = dirname(path)
+  const suite = await atLine([], '', () => expandSuite(definition, overrides, folder))
   const ownBudgetMs = await atLine(['budget'], '', () =>
     suite.budget === undefined ? undefined : duration('budget', suite.budget),
   )
@@ -66,7 +70,10 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
       ...(await atLine(cell.place, `cell '${cell.name}': `, () => cellRunner(withPathsFromHere(cell.options, path)))),
     })
   const cells = ranked(loaded, guessedMs)
-  const texts = [...code, ...cells.flatMap((cell) => cell.code)].flatMap(({ files }) => files.map(({ text }) => text))
+  const texts = [...code, ...cells.flatMap((cell) => cell.code)].flatMap(({ files }) =>
+    files.map(({ text }) => withoutSecretsInCode(text, () => '')),
+  )
+  const mask = newMask(folder)
   const commit = firstSet(COMMIT_VARIABLES)
   const job = process.env[JOB_VARIABLE]
   const names = new Set(cells.map(({ name }) => name))
@@ -79,7 +86,7 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
       cells: hashOf(
         cells.map(({ name, options, configured }) => [
           name,
-          { ...options, ...configured, system: byName(options.system) },
+          { ...mask(options), ...configured, system: byName(options.system) },
         ]),
       ),
       seeds: hashOf(cells.map((cell) => cell.seeds)),
@@ -122,6 +129,7 @@ function chosen(cells: readonly Cell[], only: string | undefined): readonly Cell
   return found
 }
 
+/** The value must hold no secret, since a digest would let anybody test guesses. */
 function hashOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)
 }

@@ -18,6 +18,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { onNewSecret } from '../../core/hide-secrets.ts'
 import { beginsAppendix } from '../../core/history/before-closing.ts'
 import { encodeOp } from '../../core/history/history-file.ts'
 import type { Op } from '../../core/history/op.ts'
@@ -57,6 +58,7 @@ export class RunStore {
   #batch = ''
   #failure: Error | undefined
   #closed = false
+  readonly #listening: (() => void)[] = []
   #isInAppendix = false
 
   private constructor(directory: string, file: number, write: WriteBytes) {
@@ -154,6 +156,13 @@ export class RunStore {
     })
   }
 
+  /** Calls `write` now, and again whenever a further secret becomes known before the store is closed. Returns its first result. */
+  writeAtEachSecret<Result>(write: () => Result): Result {
+    const result = write()
+    this.#listening.push(onNewSecret(() => existsSync(this.directory) && write()))
+    return result
+  }
+
   /** Returns the path of a file in the run's folder. */
   path(name: string): string {
     return join(this.directory, name)
@@ -166,6 +175,7 @@ export class RunStore {
   close(): void {
     if (this.#closed) return
     this.#closed = true
+    for (const stop of this.#listening) stop()
     try {
       if (this.#failure === undefined) this.flush()
     } finally {

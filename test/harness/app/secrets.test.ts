@@ -13,33 +13,40 @@ import { expandSuite } from '../../../harness/suite/cells.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 afterEach(() => {
-  for (const name of Object.keys(process.env)) if (name.startsWith('ORDEAL_HIDDEN_')) delete process.env[name]
+  for (const name of Object.keys(process.env)) if (name.startsWith('ORDEAL_SECRET_')) delete process.env[name]
 })
 
-it('stores a command without the value of STRIPE_KEY, and gives its cell the identity that it had with it', async () => {
-  const typed = { app: 'STRIPE_KEY=sk_tulip1 ./billing {brokers}', results: 'list-charges sk_tulip1' }
-  const run = (await loadRunPreparer({ system: 'kafka', from: 'orders', ...typed })).prepareOffline(1)
+it('stores a command without the value of STRIPE_KEY, and gives its cell an identity against which no guess can be tested', async () => {
+  const runWith = async (key) => {
+    const typed = { app: `STRIPE_KEY=${key} ./billing {brokers}`, results: `list-charges ${key}` }
+    return (await loadRunPreparer({ system: 'kafka', from: 'orders', ...typed })).prepareOffline(1)
+  }
+  const run = await runWith('sk_tulip1')
   expect(JSON.stringify(run.scenario)).not.toContain('sk_tulip1')
   expect(hideSecrets('using sk_tulip1')).toBe('using {secret:STRIPE_KEY}')
-  expect(identityOfRun(run)).toEqual(identityOfRun({ ...run, scenario: { ...run.scenario, ...typed } }))
-})
-
-it('does not renumber the other secrets, which are part of that identity', () => {
-  expect(moveSecrets('STRIPE_KEY=sk_tulip2 DB_PASSWORD=tulip-3 x', {})).toContain(
-    'DB_PASSWORD={secret:ORDEAL_SECRET_1}',
-  )
+  expect(identityOfRun(run)).toEqual(identityOfRun(await runWith('sk_tulip2')))
 })
 
 it('hides the value in the logs of a repeated run', () => {
   moveSecrets('STRIPE_KEY={secret:ORDEAL_HIDDEN_1} x', { ORDEAL_HIDDEN_1: 'sk_tulip4' })
-  expect(hideSecrets('sk_tulip4')).toBe('{secret:STRIPE_KEY}')
+  expect(hideSecrets('sk_tulip4')).toBe('{secret:ORDEAL_HIDDEN_1}')
 })
 
-it('refuses no plan because of such a value, unless it is also a password', () => {
-  moveSecrets('SORT_KEY=created_tulip5 x', process.env)
+it('refuses a plan that spells out such a value, or one that is known as a password', () => {
+  expect(() => requireStorable('STRIPE_KEY=sk_tulip3 charge')).toThrow('seems to contain a password')
   expect(() => requireStorable('SORT_KEY=created_tulip5 reindex')).not.toThrow()
   noteSecrets({ DB_PASSWORD: 'created_tulip5' })
   expect(() => requireStorable('reindex created_tulip5')).toThrow('seems to contain a password')
+})
+
+it('keeps a secret out of the name of a cell if only the environment or the compose file reveals it', () => {
+  const folder = temporaryFolder()
+  const environment = '    environment:\n      DB_PASSWORD: ${LOGIN:-x}\n      BUG: $BUG\n'
+  writeFileSync(join(folder, 'compose.yaml'), `services:\n  db:\n${environment}`)
+  noteSecrets({ MY_SECRET: 'tulip-known' })
+  const matrix = { env: [{ LOGIN: 'tulip-login', BUG: 'dual-write' }], before: ['reset tulip-known; mysql -ptulip'] }
+  const [{ name }] = expandSuite({ compose: './compose.yaml', matrix }, {}, folder).cells
+  expect(name).toBe('BUG=dual-write LOGIN=hidden-1 before=reset hidden-1; mysql -phidden-1')
 })
 
 it("keeps the values out of the names of a suite's cells", () => {
@@ -51,7 +58,7 @@ it("keeps the values out of the names of a suite's cells", () => {
   ])
 })
 
-it("hides the secrets of a service's files and variables, and refuses no plan because of them", () => {
+it("hides the secrets of a service's files and variables, and refuses a plan that spells one out", () => {
   const folder = join(temporaryFolder(), 'my service')
   mkdirSync(folder)
   writeFileSync(join(folder, '.env'), 'DB_PASSWORD=tulip-6\nQUEUE=tulip-7\n')
@@ -60,7 +67,7 @@ it("hides the secrets of a service's files and variables, and refuses no plan be
   expect(hideSecrets('tulip-6 tulip-7 tulip-8 tulip-9')).toBe(
     '{secret:DB_PASSWORD} tulip-7 {secret:API_TOKEN} {secret:MAIL_KEY}',
   )
-  expect(() => requireStorable('login tulip-6')).not.toThrow()
+  expect(() => requireStorable('login tulip-6')).toThrow('seems to contain a password')
 })
 
 it.each([

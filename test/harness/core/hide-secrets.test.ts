@@ -1,5 +1,5 @@
 /** The known secrets belong to the process, so each test has values of its own. */
-import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
@@ -47,6 +47,20 @@ describe('a secret', () => {
     const hidden = hideSecrets('a\\"b c/d a%22b%20c%2Fd second-line')
     expect(hidden).toBe('{secret:A_TOKEN} {secret:A_TOKEN} {secret:B_KEY}')
     expect(hideSecrets(hidden)).toBe(hidden)
+  })
+
+  it.each(['', 'a', 'ab', 'shop:'])('is hidden in base64 after the text %j', (before) => {
+    noteSecrets({ BASE_TOKEN: 'made?up>in~base64' })
+    for (const encoding of ['base64', 'base64url']) {
+      const hidden = hideSecrets(Buffer.from(`${before}made?up>in~base64.`).toString(encoding))
+      expect(hidden).toMatch(/^[\w+/-]{0,7}\{secret:BASE_TOKEN\}[\w+/=-]{0,5}$/)
+    }
+  })
+
+  it('is hidden without the scheme of its header, and also when decoded', () => {
+    noteSecrets({ Authorization: `Basic ${btoa('shop:made-up-basic')}` })
+    noteSecrets({ Authorization: 'Bearer made-up-bearer' })
+    expect(hideSecrets('made-up-basic made-up-bearer')).not.toContain('made-up')
   })
 
   it('is hidden in any URL, while a port is not', () => {
@@ -118,6 +132,28 @@ describe('a compose project', () => {
     for (const secret of ['from-dotenv', 'xk3Fq9zzt', 'from-a-file', 'two; words', 'from-a-check', 'from-$-build'])
       expect(hideSecrets(secret)).toMatch(/^\{secret:\w+\}$/)
     expect(hideInOwnText('named-service has died')).toBe('named-service has died')
+  })
+
+  it.each([
+    ['redis.conf', 'port 6379\nrequirepass TULIP\n'],
+    ['users.acl', 'user shop on >TULIP ~* +@all\n'],
+    ['my.cnf', '[client]\npassword = "TULIP"\n'],
+    ['rabbitmq.conf', 'default_pass = TULIP # for tests\n'],
+    ['app.yaml', 'db:\n  url: postgres://shop:TULIP@db/shop\n'],
+    ['app.json', '{ "db": { "password": "TULIP" } }'],
+    ['users.xml', '<shop><password>TULIP</password></shop>'],
+    ['settings.py', "API_TOKEN = 'TULIP'\n"],
+    ['db_password', 'TULIP\n'],
+    ['login', 'TULIP\n'],
+  ])('has a secret in the mounted file %s, but does not suspect its other values', (name, text) => {
+    const folder = join(temporaryFolder(), 'mounted')
+    const secret = `tulip-in-${btoa(name).replaceAll('=', '')}`
+    mkdirSync(folder)
+    writeFileSync(join(folder, name), text.replace('TULIP', secret))
+    writeFileSync(join(folder, 'package.json'), '{ "jsonwebtoken": "^9.0.2", "sort_key": "created-at" }')
+    const volumes = [{ type: 'bind', source: folder, target: '/etc/app' }]
+    noteProject({ services: { db: { volumes, environment: { ROOT_PASSWORD_FILE: '/etc/app/login' } } } }, {})
+    expect(hideSecrets(`${secret} ^9.0.2 created-at 6379`)).toMatch(/^\{secret:\w+\} \^9.0.2 created-at 6379$/)
   })
 
   it.each([

@@ -26,7 +26,8 @@ function run(scenario = SCENARIO) {
 }
 
 function signed(directory, commands = []) {
-  keepSigned({ directory, writeText: (name, text) => write(directory, { [name]: text }) }, { plugins: [] }, commands)
+  const writeText = (name, text) => write(directory, { [name]: text })
+  keepSigned({ directory, writeText, writeAtEachSecret: (keep) => keep() }, { plugins: [] }, commands)
   return directory
 }
 

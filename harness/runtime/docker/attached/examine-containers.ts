@@ -6,6 +6,7 @@ import type Docker from 'dockerode'
 import { until } from '../../../contracts/until.ts'
 import { UsageError } from '../../../core/errors.ts'
 import { noteIdentifiers, noteSecrets } from '../../../core/hide-secrets.ts'
+import { noteMounts } from '../../host/file-secrets.ts'
 import { traitsOf } from '../engine/engine.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import { RUN_LABEL } from '../labels.ts'
@@ -80,10 +81,21 @@ async function gatewayOf(docker: Docker, networkId: string): Promise<string> {
   )
 }
 
+/** Notes the secrets of the containers before a run stores its commands, which may have them too. */
+export async function noteSecretsOfContainers(docker: Docker, containers: readonly string[]): Promise<void> {
+  await inspectAll(docker, containers)
+}
+
 function withSecretsNoted(inspected: Docker.ContainerInspectInfo): Inspected {
-  const { Name, Args, Config } = inspected
+  const { Name, Path = '', Args, Config, Mounts } = inspected
   noteIdentifiers([Name])
-  noteSecrets(Object.fromEntries((Config?.Env ?? []).map((each) => each.split(/=(.*)/s))), [Args ?? []])
+  const variables = Object.fromEntries((Config?.Env ?? []).map((each) => each.split(/=(.*)/s)))
+  noteSecrets(variables, [[Path, ...(Args ?? [])]])
+  const binds = (Mounts ?? []).filter(({ Type }) => Type === 'bind')
+  noteMounts(
+    binds.map(({ Source, Destination }) => ({ source: Source, target: Destination })),
+    variables,
+  )
   return inspected
 }
 

@@ -6,9 +6,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type Docker from 'dockerode'
+import { textOf } from '../../host/file-secrets.ts'
 import { kindOf, pathOf } from './mounts.ts'
 import { type ComposeConfig, type ComposeService, extensionOf } from './project-config.ts'
-import { textOf } from './project-secrets.ts'
 
 const IPV4 = /(?<![\d.])\d+(\.\d+){3}(?!\.?\d)/g
 /** This matches a variable, a flag or a line that tells clients where to connect. The groups are its name and its value. */

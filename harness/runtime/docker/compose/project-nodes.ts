@@ -3,13 +3,13 @@ import { basename, join, resolve } from 'node:path'
 import type { UsersCluster } from '../../../contracts/users-cluster.ts'
 import { UsageError } from '../../../core/errors.ts'
 import { areNumberedAlike, type NodeRole } from '../../../core/roles.ts'
+import { textOf } from '../../host/file-secrets.ts'
 import { isWithin } from '../search/places.ts'
 import { filesOf, servicesNeeded } from './addresses.ts'
 import { regionOf, standInOf } from './eventbridge.ts'
 import { requireIsolable, withoutObstacles } from './isolate-project.ts'
 import { pathOf } from './mounts.ts'
 import { type ComposeConfig, extensionOf, type ProjectMember, programIn } from './project-config.ts'
-import { textOf } from './project-secrets.ts'
 
 /** The services that the user has chosen for the clients, all that `--port` names, and those of `--others`. */
 type Named = { readonly [list in 'chosen' | 'withPort' | 'without']: readonly string[] }

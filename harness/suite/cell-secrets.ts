@@ -1,0 +1,68 @@
+/** Hides the secrets in the options of cells, because their names are printed and stored. */
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { noteSecrets, replaceDistinctive } from '../core/hide-secrets.ts'
+import { ROWS } from '../core/option-rows.ts'
+import { holdsSecret, looksRandom, replaceSpelledOut } from '../core/recognise-secrets.ts'
+import { isPrivateVariable } from '../core/secrets.ts'
+import { secretsInConfiguration } from '../core/secrets-in-text.ts'
+import { unlessThrown } from '../core/unless-thrown.ts'
+import type { CellOptions } from './cell-options.ts'
+
+/** `compose` is the file that gets the variables in `env`. */
+export type Mask = (options: CellOptions, compose?: string) => CellOptions
+
+const MASKED = /hidden-\d+$/
+/** The tag of an image may look as random as a password. */
+const OF_IMAGE = /tag|version|image|commit|sha/i
+/** These options have free text, which may spell out a secret. */
+const FREE_TEXT = ['from', 'message', ...ROWS.filter(({ trust }) => trust === 'command').map(({ key }) => key)]
+
+/** The mask numbers the secrets of each variable or option, since a hash would let anybody test guesses. Paths begin in `folder`. */
+export function newMask(folder = '.'): Mask {
+  noteSecrets(process.env)
+  const seen = new Map<string, readonly string[]>()
+  const hidden = (name: string, value: string): string => {
+    if (MASKED.test(value)) return value
+    const values = [...new Set(seen.get(name)).add(value)]
+    seen.set(name, values)
+    return `hidden-${values.indexOf(value) + 1}`
+  }
+  const maskText = (name: string, value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((each) => maskText(name, each))
+    if (typeof value !== 'string') return value
+    const masked = replaceSpelledOut(value, (variable, secret) => hidden(`${name} ${variable}`, secret))
+    return replaceDistinctive(masked, (secret) => hidden(name, secret))
+  }
+  const maskEach = (values: object, isSecret: (name: string, value: string) => boolean) =>
+    Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [
+        name,
+        isSecret(name, String(value)) ? hidden(name, String(value)) : maskText(name, value),
+      ]),
+    )
+  return (options, compose = options.compose) => {
+    const { env, settings } = options
+    const project = env && compose ? unlessThrown(() => readFileSync(resolve(folder, compose), 'utf8'), '') : ''
+    const texts = Object.entries(options).filter(([name]) => FREE_TEXT.includes(name))
+    return {
+      ...options,
+      ...Object.fromEntries(texts.map(([name, value]) => [name, maskText(name, value)])),
+      ...(env && { env: maskEach(env, (name, value) => isSecretVariable(name, value, project)) }),
+      // The system's own settings have no dot, and a name such as `keys` means no secret there.
+      ...(settings && {
+        settings: maskEach(settings, (name, value) => name.includes('.') && holdsSecret(name, value)),
+      }),
+    }
+  }
+}
+
+function isSecretVariable(name: string, value: string, project: string): boolean {
+  if (isPrivateVariable(name, value) || (looksRandom(value) && !OF_IMAGE.test(name))) return true
+  // A marker in place of the variable shows whether the compose file uses it as a password.
+  const marker = 'marker0of0variable'
+  const marked = project.replaceAll(/\$\{(\w+)[^}]*\}|\$(\w+)/g, (whole, braced, bare) =>
+    (braced ?? bare) === name ? marker : whole,
+  )
+  return secretsInConfiguration(marked).some((secret) => secret.value.includes(marker))
+}
