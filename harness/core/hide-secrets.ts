@@ -49,8 +49,10 @@ function quoted(word: string): string {
 
 export function noteSecret(name: string, value: string): void {
   const known = names.size
-  for (const spelling of [value, passwordInBasic(value)].flatMap(spellingsOf))
-    names.set(spelling, name.replace(/\W/g, '_'))
+  const spellings = [value, passwordInBasic(value)].flatMap(spellingsOf)
+  // A numbered variable only carries a secret, whose first name says more.
+  const named = name.startsWith('ORDEAL_SECRET_') ? spellings.filter((each) => !names.has(each)) : spellings
+  for (const spelling of named) names.set(spelling, name.replace(/\W/g, '_'))
   if (names.size === known) return
   patterns = undefined
   for (const listener of listeners) listener()

@@ -11,7 +11,7 @@ export const PRIVATE_NAME: RegExp = /key|pass|pwd|pw(?![a-z])|(?<![a-z])pin$|sec
 const LIKELY_NAME =
   /passw|secret|(?<![a-z])(pass|pw|token)(?![a-z])|((?<!by)pass|pwd|pw|(?<![a-z])pin|keys?|auth|creds?|credentials?|salt|cookie)(_\d+)?$/i
 const SETTING_NAME =
-  /^(old)?pwd$|(routing|partition|public|primary|cache|sort|shard|idempotency)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
+  /^(old)?pwd$|(routing|partition|public|primary|cache|sort|shard)[_.-]?key$|[_.-](file|path|dir|url|uri|name|user|method|encryption|type|ttl|length|timeout)$/i
 const SWITCH = /^(true|false|none|null|enabled|disabled|required)$/i
 const PATH = /^[.~]?(\/[a-z\d_.-]+){2,}$/
 

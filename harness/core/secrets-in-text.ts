@@ -1,7 +1,7 @@
 /** Recognises the secrets that a file of code or of configuration spells out. */
 import { holdsSecret, looksRandom, replaceSpelledOut, SECRET_VARIABLE, UNNAMED } from './recognise-secrets.ts'
 
-export type Assignment = { readonly name: string; readonly value: string }
+type Assignment = { readonly name: string; readonly value: string }
 
 /** Matches a string that is given to a name, as in `const password: string = 'x'` or `"token": "x"`. The third group is its content. */
 export const ASSIGNED_STRING: RegExp =

@@ -70,10 +70,6 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
       ...(await atLine(cell.place, `cell '${cell.name}': `, () => cellRunner(withPathsFromHere(cell.options, path)))),
     })
   const cells = ranked(loaded, guessedMs)
-  const texts = [...code, ...cells.flatMap((cell) => cell.code)].flatMap(({ files }) =>
-    files.map(({ text }) => withoutSecretsInCode(text, () => '')),
-  )
-  const mask = newMask(folder)
   const commit = firstSet(COMMIT_VARIABLES)
   const job = process.env[JOB_VARIABLE]
   const names = new Set(cells.map(({ name }) => name))
@@ -83,14 +79,7 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
     ...(only !== undefined && { leftOut: suite.cells.flatMap(({ name }) => (names.has(name) ? [] : name)) }),
     identity: {
       'version of ordeal': ordealVersion(),
-      cells: hashOf(
-        cells.map(({ name, options, configured }) => [
-          name,
-          { ...mask(options), ...configured, system: byName(options.system) },
-        ]),
-      ),
-      seeds: hashOf(cells.map((cell) => cell.seeds)),
-      'code of plugins': hashOf([...new Set(texts)].sort()),
+      ...digestsOf(cells, code, folder),
       ...(commit && { commit }),
       ...(job && { [JOB_VARIABLE]: job }),
     },
@@ -101,6 +90,22 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
     cells,
     warnings: suite.warnings,
     budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget),
+  }
+}
+
+/** Shards compare these digests. They cover no secret, since a digest would let anybody test guesses. */
+function digestsOf(cells: readonly ReadyCell[], code: SuiteFile['code'], folder: string): SuiteOutline['identity'] {
+  const mask = newMask(folder)
+  const files = [...code, ...cells.flatMap((cell) => cell.code)].flatMap((each) => each.files)
+  const texts = new Set(files.map(({ text }) => text))
+  const tested = cells.map(({ name, options, configured }) => [
+    name,
+    { ...mask(options), ...configured, system: byName(options.system) },
+  ])
+  return {
+    cells: hashOf(tested),
+    seeds: hashOf(cells.map((cell) => cell.seeds)),
+    'code of plugins': hashOf([...texts].map((text) => withoutSecretsInCode(text, () => '')).sort()),
   }
 }
 
@@ -129,7 +134,6 @@ function chosen(cells: readonly Cell[], only: string | undefined): readonly Cell
   return found
 }
 
-/** The value must hold no secret, since a digest would let anybody test guesses. */
 function hashOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)
 }

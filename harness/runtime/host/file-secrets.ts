@@ -7,7 +7,7 @@ import { secretsInCode, secretsInConfiguration } from '../../core/secrets-in-tex
 import { unlessThrown } from '../../core/unless-thrown.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
-export type Mount = { readonly source?: string | undefined; readonly target?: string | undefined }
+type Mount = { readonly source?: string | undefined; readonly target?: string | undefined }
 
 /** A file larger than this is assumed to be neither a password nor a configuration. */
 const FILE_BYTES_MAX = 65_536
