@@ -100,7 +100,7 @@ export function planComment({ seed }: Scenario, isSimulated: boolean, ending?: '
   return [
     'These are the faults of one run, each at its own time. To change them, edit a copy of this file and give it to --nemesis.',
     isSimulated
-      ? `With --seed ${seed} and the other options of that run, the unchanged plan gives the same history${ending ? exception[ending] : ''}.`
+      ? `With --seed ${seed} and the other options of that run except --time, the unchanged plan gives the same history${ending ? exception[ending] : ''}.`
       : 'Another node may lead in the next cluster. To follow the role, write `leader` or `follower` in place of a name.',
   ].join('\n')
 }

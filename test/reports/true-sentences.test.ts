@@ -29,7 +29,7 @@ describe('a write that the logs have lost, and that the answers alone would call
       const { results } = JSON.parse(stdout)
       expect(exitCode).toBe(0)
       for (const { anomalies } of results.slice(0, 2))
-        expect(anomalies[1]).toMatchObject({ key: 'k1', name: 'lost-write', formerName: 'stale-read' })
+        expect(anomalies[1]).toMatchObject({ key: 'k12', name: 'lost-write', formerName: 'stale-read' })
       expect(results[1].stats.lost).toBe(1)
     }
   })

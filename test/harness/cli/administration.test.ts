@@ -37,7 +37,7 @@ it('allows membership changes only on a cluster that ordeal starts itself', () =
 
 it.each([
   ['etcd', ['n2', 'n3']],
-  ['raft-kv', ['n1', 'n2', 'n3']],
+  ['raft-kv', ['n2', 'n3']],
 ])('on %s, after n1 was removed from the cluster, killing all nodes hits %j', (system, hit) => {
   const resolve = resolveTargets(
     scenario({ system, nemesis: 'members,kill' }),

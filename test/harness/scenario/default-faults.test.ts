@@ -77,7 +77,7 @@ it.each([
   [{ system: 'etcd', time: '30s' }, []],
   [{ system: 'etcd', time: '29s', nemesis: 'kill,partition' }, []],
   [{ system: 'etcd', time: '29s', nodes: '1' }, []],
-  [{ system: 'raft-kv', time: '29s' }, []],
+  [{ system: 'raft-kv', time: '29s' }, [NOTE]],
 ])('a run with the options %j and its dry run leave out %j', async (options, expected) => {
   const run = (await loadRunPreparer(options)).prepareOffline(1)
   expect([run.leftOut ?? [], timelineOf(run).leftOut]).toEqual([expected, expected])

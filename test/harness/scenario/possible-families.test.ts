@@ -78,8 +78,8 @@ describe('a further family', () => {
     return all().filter((type) => !before.includes(type))
   }
 
-  it("stays out of the simulator's `all` if it is built in, so that seeds keep their histories", () =>
-    expect(addedToAll(ECHO, BUILT_IN_FAMILIES, FAULT_FAMILIES)).toEqual([]))
+  it("joins the simulator's `all` if it is built in", () =>
+    expect(addedToAll(ECHO, BUILT_IN_FAMILIES, FAULT_FAMILIES)).toEqual(['freeze']))
 
   it('joins `all` on containers', () => expect(addedToAll(etcd, BUILT_IN_FAMILIES, FAULT_FAMILIES)).toEqual(['freeze']))
 

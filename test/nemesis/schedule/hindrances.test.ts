@@ -45,10 +45,10 @@ describe('a fault in force on a real node', () => {
           expect(hits(earlier, later, { target, ...scenario }), `${later}:${target}`).not.toContain('n1')
   })
 
-  it('leaves the other nodes to them, and changes nothing in the simulator', () => {
+  it('leaves the other nodes to them, also in the simulator', () => {
     for (const target of ['one', 'minority', 'follower', 'all'])
       expect(hits('client-cut', 'client-reset', { target })).toEqual(['n2', 'n3'])
-    expect(hits('client-cut', 'client-stall', { runtime: 'sim' })).toEqual(NODES)
+    expect(hits('client-cut', 'client-stall', { runtime: 'sim' })).toEqual(['n2', 'n3'])
   })
 
   it('keeps bad links away from a dead server that has taken its network with it', () => {

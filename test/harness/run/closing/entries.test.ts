@@ -99,11 +99,22 @@ describe.each([
   })
 })
 
+/** Runs the system, and stores its closing phase as an appendix, as releases up to 0.8.0 did. */
+async function runWithAppendix(system) {
+  const finished = await runOf(system)
+  const [main, appendix] = ['history.jsonl', 'closing.jsonl'].map((name) => join(finished.directory, name))
+  const lines = (readFileSync(main, 'utf8') + readFileSync(appendix, 'utf8')).split(/^/m)
+  const first = lines.findIndex((line) => line.includes('"phase":"recovery"'))
+  writeFileSync(main, lines.slice(0, first).join(''))
+  writeFileSync(appendix, lines.slice(first).join('').replace('"phase":"recovery"', '"phase":"closing"'))
+  return finished
+}
+
 describe('the file closing.jsonl', () => {
   register('forgetful', 'list', { ...dropsWrites, fromMs: 4_005 })
 
   it('can hold the witness of a violation, which check and report show', async () => {
-    const { record, history, directory } = await runOf('forgetful')
+    const { record, history, directory } = await runWithAppendix('forgetful')
     const [{ ops, sentence }] = record.results.flatMap(({ anomalies }) => anomalies)
     expect(Math.min(...ops)).toBeGreaterThan(readHistoryFile(join(directory, 'history.jsonl')).history.length)
     expect(history.length).toBeGreaterThan(Math.max(...ops))
@@ -127,10 +138,10 @@ describe('the file closing.jsonl', () => {
   })
 
   it('is needed for a run to pass its check', async () => {
-    const { directory } = await runOf('forgetful')
+    const { directory } = await runWithAppendix('forgetful')
     rmSync(join(directory, 'closing.jsonl'))
     const { exitCode, stdout } = await ordealHere(['check', directory, '--json'])
-    expect([exitCode, codesOf(JSON.parse(stdout))]).toEqual([5, ['cut-off']])
+    expect([exitCode, codesOf(JSON.parse(stdout))]).toEqual([5, ['no-final-read', 'cut-off']])
   })
 
   it('can be split off a long history, whose values stay in their file', async () => {

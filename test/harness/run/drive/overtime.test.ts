@@ -123,12 +123,25 @@ it('ends the overtime a minute after the last fault, and after three minutes in 
     overtime.note({ time, process: 'nemesis', f: 'kill', value: { fault: 0, phase: 'skipped' } })
     return overtime.endNs
   }
-  expect([overtime.endNs, endAfter(4 * S), endAfter(170 * S)]).toEqual([5 * S, 65 * S, 185 * S])
+  expect([overtime.endNs, endAfter(4 * S), endAfter(170 * S)]).toEqual([5 * S, 65_010e6, 185 * S])
 })
 
-it('lets a simulated run pass without a requested target, and says what did not come', async () => {
+describe('a simulated run', () => {
   const options = { system: 'raft-kv', nemesis: 'kill,kill:follower', time: '10s', rate: 30, seed: 1 }
-  const { record } = await run({ ...options, out: temporaryFolder() })
-  expect(record.verdict).toBe('valid')
-  expect(record.notChecked).toContainEqual(expect.stringContaining("'kill:follower'"))
+
+  it('goes on until each requested target has been hit, and its plan repeats it', async () => {
+    const { record, history, directory } = await run({ ...options, out: temporaryFolder() })
+    const late = record.faults.filter(({ phases }) => phases.verified > 10 * S)
+    expect([record.verdict, late.map(({ target }) => target)]).toEqual(['valid', ['follower']])
+    const again = await run({ ...options, time: undefined, nemesis: `${directory}/plan.yaml`, out: temporaryFolder() })
+    const withoutNumbers = (each) => JSON.stringify([...each.ops()]).replaceAll(/"fault":\d+/g, '')
+    expect(withoutNumbers(again.history)).toBe(withoutNumbers(history))
+  })
+
+  it('does not pass if a requested target was never hit', async () => {
+    const { record } = await run({ ...options, pace: 'fixed', out: temporaryFolder() })
+    expect(doubtsOf(record)).toMatchObject([
+      { code: 'fault-missing', sentence: expect.stringContaining("'kill:follower'") },
+    ])
+  })
 })

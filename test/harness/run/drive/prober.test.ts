@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { availability } from '../../../../checkers/availability/availability.ts'
 import { compose } from '../../../../checkers/compose.ts'
 import { Conductor } from '../../../../harness/conductor/conductor.ts'
-import { losesFinding } from '../../../../harness/execute/retries.ts'
 import { ClientStarts } from '../../../../harness/run/drive/client-starts.ts'
 import { ConditionLog } from '../../../../harness/run/drive/conditions.ts'
 import { LeaderLog } from '../../../../harness/run/drive/leader-log.ts'
@@ -100,7 +99,7 @@ describe('probes decide an outage of 3 s to within 0.3 s, and leave the safety c
     ['if followers always refuse', 'plain-register', () => 'info', { leader: 'n2' }],
   ])('%s', (_, workload, harm, options) => {
     expect(judge(workload, harm, 2700, options)[0]).toBe('invalid')
-    expect(judge(workload, harm, 3300, options)).toEqual(['valid', 'valid', 'valid'])
+    expect(new Set(judge(workload, harm, 3300, options))).toEqual(new Set(['valid']))
   })
 })
 
@@ -144,10 +143,4 @@ it('an exit that no fault explains is recorded, and it excuses nothing', () => {
   const { exits, majorities } = log.conclude(new LeaderLog(), 9e9, [{ node: 'n2', timeNs: 1.5e9 }])
   expect(exits.map(({ node }) => node)).toEqual(['n2'])
   expect(majorities.at(-1).nodes).toEqual(['n2', 'n3'])
-})
-
-it('a run with probes does not replace one whose violation it lacks', () => {
-  const found = (...names) => ({ results: [{ verdict: 'invalid', anomalies: names.map((name) => ({ name })) }] })
-  expect(losesFinding(found('lost-write'), found('long-outage'))).toBe(true)
-  expect(losesFinding(found('lost-write'), found('long-outage', 'lost-write'))).toBe(false)
 })

@@ -8,6 +8,7 @@ import { clientCut } from '../../../../nemesis/families/client-links.ts'
 import { clock } from '../../../../nemesis/families/clock.ts'
 import { kill } from '../../../../nemesis/families/kill.ts'
 import { partition } from '../../../../nemesis/families/partition.ts'
+import { pause } from '../../../../nemesis/families/pause.ts'
 import { chooseNodes } from '../../../../nemesis/interpreter/node-choice.ts'
 import { resolveTarget } from '../../../../nemesis/targets.ts'
 import type { InForce } from '../../../../nemesis/tasks/nemesis-script.ts'
@@ -15,11 +16,13 @@ import type { InForce } from '../../../../nemesis/tasks/nemesis-script.ts'
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const FAMILIES = [kill, partition, clock, clientCut]
 const planned = (type: string, target: Target) => ({ type, target, parameters: { direction: 'both' } })
-const killed = (...hit: readonly string[]): InForce => ({
-  family: kill,
+const inForceOn = (family: InForce['family'], hit: readonly string[]): InForce => ({
+  family,
   hit,
-  planned: { id: 0, atNs: 0, durationNs: 1, fault: planned('kill', 'minority') },
+  planned: { id: 0, atNs: 0, durationNs: 1, fault: planned(family.type, 'minority') },
 })
+const killed = (...hit: readonly string[]) => inForceOn(kill, hit)
+const paused = (...hit: readonly string[]) => inForceOn(pause, hit)
 
 /**
  * Chooses nodes for a fault's target, such as `minority`, a hundred times while the given faults are active. Returns
@@ -42,7 +45,7 @@ describe('the choice of nodes for a fault', () => {
   const inTurn = scenarioFromOptions({ nemesis: 'all', nodes: '5' }, 1)
   const beyond = scenarioFromOptions({ nemesis: 'all', nodes: '5', beyondPromises: true }, 1)
   const named = scenarioFromOptions({ nemesis: 'partition', nodes: '5' }, 1)
-  const out = [killed('n1', 'n2')]
+  const out = [paused('n1', 'n2')]
 
   it('keeps disabling faults within one minority, and aims other faults at the remaining nodes', () => {
     expect(hits(inTurn, 'partition', 'one', out)).toEqual(['n1', 'n2'])
@@ -50,9 +53,9 @@ describe('the choice of nodes for a fault', () => {
     expect(hits(inTurn, 'partition', 'one', [])).toEqual(NODES)
   })
 
-  it('never cuts off a dead node of a real cluster', () => {
+  it('never cuts off a dead node', () => {
     for (const scenario of [named, inTurn, beyond]) {
-      const resolve = resolveTargets(scenario, NODES, FAMILIES, { runtime: 'containers' })
+      const resolve = resolveTargets(scenario, NODES, FAMILIES)
       for (const target of ['one', 'minority'] as const) {
         const hit = Array.from({ length: 50 }, () => resolve(planned('partition', target), 'n5', 1, [killed('n1')]))
         expect([...new Set(hit.flat())].sort()).toEqual(['n2', 'n3', 'n4', 'n5'])
@@ -74,7 +77,7 @@ describe('the choice of nodes for a fault', () => {
     }
     const limited = { ...inTurn, roles }
     expect(hits(limited, 'kill', 'one', [killed('n3', 'n4')], 'worker')).toEqual(['n1', 'n2'])
-    expect(hits(limited, 'partition', 'one', [killed('n3')])).toEqual(['n1', 'n2', 'n3'])
+    expect(hits(limited, 'partition', 'one', [paused('n3')])).toEqual(['n1', 'n2', 'n3'])
     expect(hits(limited, 'kill', 'one', [killed('n1', 'n2')], 'store')).toEqual(['n3', 'n4', 'n5'])
     expect(hits(limited, 'kill', 'one', [killed('n1', 'n2', 'n3')], 'store')).toEqual(['n3'])
   })
