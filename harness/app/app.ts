@@ -7,9 +7,11 @@ import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { FollowedInstance, ServiceBroker } from '../contracts/service-support.ts'
 import { until, type Wait } from '../contracts/until.ts'
 import type { WatchCluster } from '../contracts/watch.ts'
+import { RECOVERY_MS } from '../core/defaults.ts'
 import { limitsInForce, logIsFull } from '../core/node-limits.ts'
 import { BROKERS, type ServicePoint } from '../core/results/service.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { mayHaveOutbox } from '../core/service.ts'
 import { UndoList } from '../runtime/host/cleanup.ts'
 import { watchedFolder } from '../runtime/local/local-cluster.ts'
 import { localWatch } from '../runtime/local/local-watch.ts'
@@ -20,6 +22,7 @@ import { type AppProgram, type Instance, type InstanceParts, prepareInstance } f
 import { pointsOf } from './points.ts'
 import { portsWithInstances } from './ports.ts'
 import { noteProgramSecrets } from './program-secrets.ts'
+import { RESTARTED, StrandedWork } from './stranded.ts'
 import { Trails } from './trails.ts'
 
 /** A first commit that follows the first result within this time shows no timer. */
@@ -54,6 +57,7 @@ export class App {
     isOpen: (id) => this.feeds.some(({ ledger }) => ledger.isOpen(id)),
     namedBy: (message) => this.feeds[0]?.inputs.inputsIn?.(message) ?? idsIn(message, this.#isInput),
   })
+  readonly stranded: StrandedWork = new StrandedWork(this)
   /** It aborts when the application is stopped, and with it every wait. */
   readonly signal: AbortSignal
   /** `stop` undoes what this list has. */
@@ -62,6 +66,9 @@ export class App {
   traffic: Traffic | undefined
   /** The application is idle if nothing has moved for this long. */
   quietMs = 0
+  /** The application gets this long to finish by itself what a fault has interrupted, and the next for an event in its outbox. */
+  recoveryMs: number
+  outboxPatienceMs: number
   /** This is 0 unless the application seems to commit on a timer. */
   commitEveryMs = 0
   /** The requests that one input causes, once `learnPoints` has found them. */
@@ -82,6 +89,8 @@ export class App {
   constructor(parts: AppParts) {
     this.#parts = parts
     this.scenario = parts.scenario
+    this.recoveryMs = parts.scenario.recoveryMs ?? RECOVERY_MS
+    this.outboxPatienceMs = this.recoveryMs
     this.signal = AbortSignal.any([this.#ending.signal, this.#logFull.signal, parts.signal ?? []].flat())
   }
 
@@ -112,6 +121,10 @@ export class App {
     return publishes && this.count('consume') === 0
   }
 
+  get mayHaveOutbox(): boolean {
+    return mayHaveOutbox(this.scenario) || this.onlyProduces
+  }
+
   get areResultsRelayed(): boolean {
     return this.count(this.hasOnlyRows ? 'toDatabases' : 'outputs') > 0
   }
@@ -123,11 +136,6 @@ export class App {
 
   learnPoints(): void {
     this.points = pointsOf(this.trails, this.handled, this.rankedPoints)
-  }
-
-  /** Call this before a restart or a cut connection, which may free inputs that an earlier step has stranded. */
-  async noteStranded(): Promise<void> {
-    await Promise.all(this.feeds.map((feed) => feed.noteStranded()))
   }
 
   /** Begins to follow the instances' requests, unless that has begun already. */
@@ -188,7 +196,8 @@ export class App {
 
   /** Shuts down all instances, and starts them again once the last one has ended. */
   async restart(): Promise<void> {
-    await this.noteStranded()
+    await this.stranded.awaitResults({ signal: this.signal })
+    await this.stranded.noteCure(RESTARTED)
     await Promise.all(this.instances.map((each) => each.shutDown()))
     await Promise.all(this.instances.map((each) => each.start()))
   }

@@ -18,7 +18,6 @@ import type { Load } from './load.ts'
 import type { ServiceTest } from './service-test.ts'
 import { notShownBySetup, setupDoubts, setupWarnings } from './setup.ts'
 import type { StepRunner } from './steps.ts'
-import { strandedWarnings } from './stranded.ts'
 
 export type Tested = {
   readonly service: ServiceTest
@@ -50,7 +49,12 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
   ]
   const doubts =
     faultFree.doubt === undefined
-      ? [...setupDoubts(service), ...steps.doubts, ...halfDoubts(feed.ledger, load.afterId, load.leftovers)]
+      ? [
+          ...setupDoubts(service),
+          ...steps.doubts,
+          ...service.app.stranded.doubts(app.steps),
+          ...halfDoubts(feed.ledger, load.afterId, load.leftovers),
+        ]
       : [withPlaces(faultFree.doubt, tested)]
   return {
     fields: { app },
@@ -107,7 +111,6 @@ function warningsOf(tested: Tested, { steps }: ServiceRecord): readonly string[]
   return [
     ...setupWarnings(tested.service),
     ...tested.steps.warnings,
-    ...strandedWarnings(app.feeds, steps),
     ...dead.map(
       ({ place, count }) =>
         `${count === 1 ? '1 input has' : `${count} inputs have`} no result, but a dead letter in ${place}.`,

@@ -3,6 +3,7 @@ import type { Leftover } from '../contracts/service-support.ts'
 import { until } from '../contracts/until.ts'
 import { messageOf } from '../core/errors.ts'
 import { type Leftovers, mayHaveOutbox } from '../core/service.ts'
+import type { App } from './app.ts'
 import type { ServiceTest } from './service-test.ts'
 import { couldHaveBeenKept, whyUnproven } from './setup.ts'
 import { awaitConsumers, awaitNewResults, awaitQuiet } from './waits.ts'
@@ -23,6 +24,8 @@ export async function endService(service: ServiceTest, afterId: number, works: b
   const isDone = () => isDecided() && (!hasOutbox || feed.isUpToDate)
   const isIdle = works && (await awaitQuiet(service, isDone))
   const outbox = isIdle && hasOutbox ? await awaitOutbox(service, afterId, isDone) : undefined
+  // A service may finish at its shutdown what it would otherwise have kept for good.
+  if (works) await app.stranded.awaitResults({ signal }).then(() => app.stranded.noteCure('shut the service down'))
   await Promise.all(instances.map((each) => (works ? each.shutDown() : each.kill())))
   const left = await readLeftovers(service, works && !isDecided() ? RETRIES.withinMs : 0)
   // The results are read last, so an input that the broker has given up cannot have its result afterwards.
@@ -70,10 +73,14 @@ async function awaitOutbox(service: ServiceTest, afterId: number, isDone: () => 
   feed.rate = app.scenario.rate
   const outcome = await awaitNewResults(service, recoveryMs).finally(() => feed.stop())
   if (outcome !== 'came') return { awaited, problem: 'new inputs had no results after the last restart' }
-  const mayBePolled = app.scenario.settings['quiet'] === 'auto'
-  app.outboxWaitMs = Math.max(app.quietMs, mayBePolled ? POLLER_MS : 0)
+  app.outboxWaitMs = outboxTimeOf(app)
   const isIdle = await awaitQuiet(service, () => isDone() || inputs.printed.vanished > 0, app.outboxWaitMs)
   return { awaited, ...(!isIdle && { problem: 'the service did not become idle after the last restart' }) }
+}
+
+/** Returns how long an outbox may keep an event while the service works. */
+export function outboxTimeOf({ scenario, quietMs }: App): number {
+  return Math.max(quietMs, scenario.settings['quiet'] === 'auto' ? POLLER_MS : 0)
 }
 
 async function readLeftovers({ broker, signal }: ServiceTest, withinMs: number): Promise<readonly Leftover[] | string> {

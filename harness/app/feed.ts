@@ -199,13 +199,12 @@ export class Feed {
     })
   }
 
-  /** Only a fresh read can show that a result is still missing now. */
-  async noteStranded(): Promise<void> {
-    if (this.ledger.blamed.length === 0) return
+  /** Returns true once a read that began after this call has succeeded. */
+  async readAgain(): Promise<boolean> {
     const askedMs = performance.now()
     if (!this.#followsResults) await this.readResults()
     const wait = { withinMs: FRESH_READ_MS, everyMs: LOOK_AGAIN_MS, signal: this.#signal }
-    if (await until(wait, () => this.readMs >= askedMs)) this.ledger.noteStranded()
+    return until(wait, () => this.readMs >= askedMs)
   }
 
   /** Lets many inputs be sent without pauses, and returns whether any was accepted. A slow application gets fewer. */

@@ -1,6 +1,6 @@
 /** Knows, while the test runs, which inputs have had their results. The steps wait on it, but the verdict comes from the history. */
 
-type Input = {
+export type Input = {
   readonly id: number
   readonly partition: number
   readonly sentMs: number
@@ -11,8 +11,8 @@ type Input = {
   /** The index of the step since which the result is missing, and of the step in which a second one came. */
   missingSince?: number | undefined
   twiceSince?: number | undefined
-  /** The result was missing since this step, and still was when ordeal next restarted the service or cut its connections. */
-  strandedBy?: number | undefined
+  /** The first time at which a read showed the result of a later input of its partition, but not its own. */
+  passedMs?: number | undefined
 }
 
 /** The pace of the service is measured over this time. */
@@ -66,6 +66,7 @@ export class Ledger {
       input.lacks = lacks
       this.missing[results === 0 && (input.isAccepted || lacks) ? 'add' : 'delete'](input)
     }
+    for (const input of this.missing) if (this.#isPassed(input)) input.passedMs ??= nowMs
   }
 
   /** Every partition has had a result for an input with at least this id. */
@@ -81,8 +82,7 @@ export class Ledger {
 
   /** The number of inputs that the service has yet to reach. Those that it has passed may be lost, and must not hold up the test. */
   get ahead(): number {
-    return [...this.missing].filter(({ id, partition }) => id > (this.#partitions.get(partition)?.handledId ?? 0))
-      .length
+    return [...this.missing].filter((input) => !this.#isPassed(input)).length
   }
 
   get recentlyHandled(): number {
@@ -104,24 +104,14 @@ export class Ledger {
     return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
   }
 
-  /** The inputs that the service has passed, and whose results are still missing. */
-  get blamed(): readonly Input[] {
-    return [...this.missing].filter(({ missingSince }) => missingSince !== undefined)
-  }
-
-  noteStranded(): void {
-    for (const input of this.blamed) input.strandedBy ??= input.missingSince
-  }
-
-  /** Returns the number of inputs that this step has stranded, and that have had their results since. */
-  freedAfter(step: number): number {
-    return [...this.inputs.values()].filter(({ strandedBy, results }) => strandedBy === step && results > 0).length
-  }
-
   /** Blames this step for the duplicates, and the missing results up to `lastId`, that no earlier step was blamed for. */
   blame(step: number, lastId: number): void {
     for (const input of this.missingBetween(0, lastId)) input.missingSince ??= step
     for (const input of this.inputs.values()) if (input.results > this.usualResults) input.twiceSince ??= step
+  }
+
+  #isPassed({ id, partition }: Input): boolean {
+    return id <= (this.#partitions.get(partition)?.handledId ?? 0)
   }
 
   #noteResult(input: Input, nowMs: number): void {

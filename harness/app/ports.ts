@@ -7,6 +7,7 @@ import type { Instance } from './instance.ts'
 import { aimAt } from './points.ts'
 import { sendSingles } from './single-inputs.ts'
 import { SlowConnections } from './slow-connections.ts'
+import { RESTARTED } from './stranded.ts'
 
 /** Kafka Connect commits only every 60 s. */
 export const SLOWEST_COMMIT_MS = 70_000
@@ -22,7 +23,8 @@ export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts 
     names: [...ofBrokers.names, 'requests'],
     async perform(step) {
       const hit = instancesIn(step)
-      if (interrupts(step)) await app.noteStranded()
+      const cure = cureBy(step, hit.length > 0)
+      if (cure !== undefined) await app.stranded.noteCure(cure)
       if (hit.length === 0) {
         await app.traffic?.awaitStored?.()
         return ofBrokers.perform(step)
@@ -46,10 +48,16 @@ export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts 
   }
 }
 
-/** True if the step restarts the service or a broker, or cuts a connection between them. */
-function interrupts(step: Parameters<AsyncPorts['perform']>[0]): boolean {
-  if (step.port === 'requests') return ['disconnect', 'fail-outputs', 'refuse', 'refuse-database'].includes(step.do)
-  return step.port === 'shutdown' || (step.port === 'process' && (step.do === 'kill' || step.do === 'power'))
+/** Says what the step does if it may free stranded work, because it ends a process or a connection. */
+function cureBy(step: Parameters<AsyncPorts['perform']>[0], hitsService: boolean): string | undefined {
+  const isCut =
+    step.port === 'requests'
+      ? ['disconnect', 'fail-outputs', 'refuse', 'refuse-database'].includes(step.do)
+      : (step.port === 'clients' || step.port === 'connections') && step.do !== 'restore'
+  if (isCut) return "cut the service's connections"
+  const isEnd = step.port === 'shutdown' || (step.port === 'process' && (step.do === 'kill' || step.do === 'power'))
+  if (isEnd) return hitsService ? RESTARTED : 'restarted a broker'
+  return step.port === 'links' && step.do === 'drop' ? 'partitioned the brokers' : undefined
 }
 
 /** `slowed` has the function that ends each fault with a slow connection. */

@@ -12,6 +12,8 @@ export type StepStage = {
   readonly nowNs: () => number
   /** It aborts when the main phase ends. */
   readonly over: AbortSignal
+  /** Shows what a long wait is for, where no status line does. */
+  readonly onWait?: (text: string) => void
 }
 
 export function* asTask(

@@ -59,7 +59,12 @@ export class StepRunner implements ServiceSteps {
     asTask((stage) => this.run(plan.serviceSteps ?? [], stage), plan, ...rest)
 
   async run(names: readonly StepName[], given: StepStage): Promise<void> {
-    const stage = { ...given, over: AbortSignal.any([this.#app.signal, given.over]) }
+    const over = AbortSignal.any([this.#app.signal, given.over])
+    const act: StepStage['act'] = async (action) => {
+      if (action.do === 'fault' && this.#app.stranded.isDue) await this.#awaitStranded(over, given.onWait)
+      return given.act(action)
+    }
+    const stage = { ...given, act, over }
     const steps = names.map(
       (name): BegunStep => ({
         name,
@@ -92,6 +97,11 @@ export class StepRunner implements ServiceSteps {
     if (this.failure === undefined && last !== undefined) await this.#recover(last, { nowNs, over: this.#app.signal })
   }
 
+  /** True while a random fault must wait for the service's earlier inputs. */
+  get hasWorkLeft(): boolean {
+    return this.#app.stranded.isDue
+  }
+
   get lastIndex(): number {
     return this.tried.findLastIndex(({ beganNs }) => beganNs !== undefined)
   }
@@ -117,13 +127,24 @@ export class StepRunner implements ServiceSteps {
     ]
   }
 
+  async #awaitStranded(signal: AbortSignal, onWait: StepStage['onWait']): Promise<void> {
+    const title = this.doing
+    this.doing = this.#waitingText('the service to finish its earlier inputs')
+    const progress = onWait && { text: this.doing, show: onWait }
+    await this.#app.stranded.awaitResults({ signal, ...(progress && { progress }) })
+    this.doing = title
+  }
+
+  #waitingText(awaited: string): string {
+    return `waiting for ${awaited}${this.#limitText === undefined ? '' : ` (${this.#limitText})`}`
+  }
+
   async #try(step: BegunStep, stage: StepStage, commitGapMs: number): Promise<void> {
     const before = passedIn(this.#app)
     const title = this.doing
     const healAndRecover = async () => {
       await stage.act({ do: 'heal', what: 'all' })
-      const limit = this.#limitText === undefined ? '' : ` (${this.#limitText})`
-      this.doing = `waiting for the service to work after step ${this.lastIndex + 1}${limit}`
+      this.doing = this.#waitingText(`the service to work after step ${this.lastIndex + 1}`)
       if (this.failure === undefined) await this.#recover(step, stage)
       this.doing = title
       return this.failure === undefined

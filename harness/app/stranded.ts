@@ -1,15 +1,148 @@
-/** A step ends when new inputs get results. Ordeal's next restart may then free what that step has stranded, and so hide it. */
-import type { TriedStep } from '../core/results/service.ts'
+/**
+ * A service may handle new inputs while older ones wait for good, as when it neither acknowledges nor rejects a message. Ordeal's next restart
+ * would free those, and so hide the bug. So the next fault waits for them, and an input that needs such help is a finding.
+ */
+import { until, type Wait } from '../contracts/until.ts'
+import { because, type Doubt } from '../core/doubts/doubt.ts'
+import { Calm } from '../core/faults/calm.ts'
+import type { Op } from '../core/history/op.ts'
+import type { InputEvent, TriedStep } from '../core/results/service.ts'
+import { AFTERMATH_NS } from '../run/drive/effect-waits.ts'
 import type { Feed } from './feed.ts'
+import type { Input } from './ledger.ts'
+import type { Trails } from './trails.ts'
 
-export function strandedWarnings(feeds: readonly Feed[], steps: readonly Pick<TriedStep, 'name'>[]): readonly string[] {
-  return steps.flatMap(({ name }, i) => {
-    const count = feeds.reduce((sum, { ledger }) => sum + ledger.freedAfter(i), 0)
-    if (count === 0) return []
-    const inputs = count === 1 ? '1 input had its result' : `${count} inputs had their results`
-    return (
-      `${name === 'faults' ? 'The faults' : `The step ${name}`} stranded work: later inputs were handled, but ${inputs} only after ` +
-      'ordeal had restarted the service or cut its connections. Check that the service also retries such work by itself.'
-    )
-  })
+export const RESTARTED = 'restarted the service'
+const LOOK_AGAIN_MS = 250
+/** After these events, the instance to which a message was delivered no longer has it. */
+const RELEASES: readonly InputEvent['what'][] = [
+  'acknowledged',
+  'rejected',
+  'requeued',
+  'terminated',
+  'killed',
+  'exited',
+]
+
+export type WorkingApp = {
+  readonly feeds: readonly Feed[]
+  readonly instances: readonly unknown[]
+  readonly trails: Trails
+  readonly isAutoAcking: boolean
+  readonly mayHaveOutbox: boolean
+  readonly recoveryMs: number
+  readonly outboxPatienceMs: number
+}
+
+/** `step` is the index of the step that is blamed. `cure` is the last thing that ordeal did while the input still had no result. */
+type Stranded = { readonly step: number; readonly waitedMs: number; cure: string }
+
+export class StrandedWork {
+  readonly #app: WorkingApp
+  readonly #calm = new Calm()
+  readonly #stranded = new Map<Input, Stranded>()
+  /** The present or the last period without a fault. */
+  #calmMs = { from: 0, to: Infinity }
+
+  constructor(app: WorkingApp) {
+    this.#app = app
+  }
+
+  /** The caller passes every recorded op. */
+  note(op: Op): void {
+    const wasCalm = this.#calm.sinceNs !== undefined
+    if (this.#calm.note(op) !== undefined) this.#calmMs.to = performance.now()
+    else if (!wasCalm && this.#calm.sinceNs !== undefined) this.#calmMs = { from: performance.now(), to: Infinity }
+  }
+
+  /** True while the next fault must wait. One input that has waited in vain decides the run, so no later fault waits for another. */
+  get isDue(): boolean {
+    if (this.#calmMs.to < Infinity || this.#calmMs.from === 0 || this.#stranded.size > 0) return false
+    const awaited = this.#app.feeds.flatMap((feed) => this.#awaitedIn(feed).map((input) => ({ feed, input })))
+    return awaited.length > 0 && !awaited.some(({ feed, input }) => this.#isOverdue(feed, input))
+  }
+
+  /** Waits until the inputs that have met a fault have their results, or until their time is over. */
+  async awaitResults(wait: Pick<Wait, 'signal' | 'progress'>): Promise<void> {
+    await until({ ...wait, withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, async () => {
+      if (this.isDue) for (const feed of this.#app.feeds) if (!feed.followsResults) await feed.readResults()
+      return !this.isDue
+    })
+  }
+
+  /** Call this before anything that could free an input. `cure` says what that is, as in 'restarted the service'. */
+  async noteCure(cure: string): Promise<void> {
+    for (const feed of this.#app.feeds) {
+      const { missing } = feed.ledger
+      const isSuspect = (input: Input) => this.#stranded.has(input) || this.#waitedMs(input) >= this.#patienceMs(input)
+      // Only a fresh read can show that a result is still missing now.
+      if (!missing.values().some(isSuspect) || !(await feed.readAgain())) continue
+      for (const input of missing) {
+        const found = {
+          step: input.missingSince ?? 0,
+          waitedMs: this.#waitedMs(input),
+          ...this.#stranded.get(input),
+          cure,
+        }
+        if (this.#stranded.has(input) || this.#isOverdue(feed, input)) this.#stranded.set(input, found)
+      }
+    }
+  }
+
+  /** Returns a finding for each step whose stranded inputs have had their results since. The others are lost or outstanding. */
+  doubts(steps: readonly Pick<TriedStep, 'name'>[]): readonly Doubt[] {
+    const freed = [...this.#stranded].flatMap(([{ results }, stranded]) => (results > 0 ? stranded : []))
+    return [...Map.groupBy(freed, ({ step }) => step)].map(([step, all]) => {
+      const name = steps[step]?.name ?? 'faults'
+      const inputs = all.length === 1 ? '1 input' : `${all.length} inputs`
+      const seconds = Math.floor(all.reduce((least, { waitedMs }) => Math.min(least, waitedMs), Infinity) / 1000)
+      const cures = [...new Set(all.map(({ cure }) => cure))].join(' or ')
+      return because(
+        'stranded-work',
+        `after ${name === 'faults' ? 'the faults' : `the step ${name}`}, ${inputs} had no result for ${seconds} s with no fault in force, ` +
+          `and got one only after ordeal had ${cures}`,
+      )
+    })
+  }
+
+  /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
+  #awaitedIn({ ledger, rate }: Feed): readonly Input[] {
+    const lastMs = this.#calmMs.from + AFTERMATH_NS / 1e6
+    const isOfFault = ({ sentMs, missingSince }: Input) => missingSince !== undefined || sentMs <= lastMs
+    const mayCome = (input: Input) =>
+      input.passedMs === undefined ? rate > 0 : this.#isHeld(input) || this.#mayBeInOutbox(input)
+    return [...ledger.missing].filter((input) => isOfFault(input) && mayCome(input))
+  }
+
+  /** Ordeal sees no delivery to a consumer in the test's own process, so that one may hold any input. */
+  #isHeld({ id }: Input): boolean {
+    if (this.#app.instances.length === 0) return true
+    const last = this.#app.trails.of(id).findLast(({ what }) => what === 'delivered' || RELEASES.includes(what))
+    return last?.what === 'delivered' && !this.#app.isAutoAcking
+  }
+
+  /** A service that is still working its way towards an input is only slow. */
+  #isOverdue({ ledger }: Feed, input: Input): boolean {
+    const { passedMs } = input
+    const isOutOfReach = passedMs !== undefined || this.#endMs - ledger.movedMs(input.id) >= this.#app.recoveryMs
+    return isOutOfReach && this.#waitedMs(input) >= this.#patienceMs(input)
+  }
+
+  #patienceMs(input: Input): number {
+    return this.#mayBeInOutbox(input) ? this.#app.outboxPatienceMs : this.#app.recoveryMs
+  }
+
+  #mayBeInOutbox(input: Input): boolean {
+    return input.passedMs !== undefined && !this.#isHeld(input) && this.#app.mayHaveOutbox
+  }
+
+  /** An outbox's time begins only when the service shows that it works again. */
+  #waitedMs(input: Input): number {
+    const passedMs = this.#mayBeInOutbox(input) ? input.passedMs : undefined
+    return this.#endMs - Math.max(this.#calmMs.from, passedMs ?? input.sentMs)
+  }
+
+  get #endMs(): number {
+    return Math.min(this.#calmMs.to, performance.now())
+  }
 }

@@ -9,7 +9,7 @@ import type { BegunRun } from '../run/run-scenario.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { App } from './app.ts'
 import { conclusionOf, type Tested } from './conclusion.ts'
-import { endService } from './ending.ts'
+import { endService, outboxTimeOf } from './ending.ts'
 import { runFaultFreePhase } from './fault-free-phase.ts'
 import { SLOW_ANSWER_MS } from './feed.ts'
 import { type LastSteps, Load } from './load.ts'
@@ -32,6 +32,8 @@ export async function withService(
   try {
     onWait('preparing the brokers for the service')
     const service = await prepareTest(app, support, hosts)
+    app.recoveryMs = service.recoveryMs
+    app.outboxPatienceMs = Math.max(outboxTimeOf(app), run.scenario.recoveryMs ?? 0)
     const faultFree = await runFaultFreePhase(service, onWait)
     const load = new Load(service.feed)
     const cluster = {
@@ -82,7 +84,10 @@ function runWith(run: BegunRun, tested: Tested): BegunRun {
     fail: service.app.fail,
   }
   const workload = { ...run.workload, generator: () => load.flow(), finalGenerator: () => load.final(lastSteps) }
-  const observer: RunObserver = { finish: async () => ({ conclude: ({ history }) => conclusionOf(tested, history) }) }
+  const observer: RunObserver = {
+    onOp: (op) => service.app.stranded.note(op),
+    finish: async () => ({ conclude: ({ history }) => conclusionOf(tested, history) }),
+  }
   const leastDeadlineMs = () => (service.feed.hasSlowAnswers ? SLOW_ANSWER_MS : 0)
   const { plans, ...adapted } = { ...run, workload, observer, serviceSteps: steps, leastDeadlineMs }
   // Faults could prove nothing about a service whose results are missing without them.

@@ -8,8 +8,8 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { workloadFor } from '../contracts/workload.ts'
 import { UsageError } from '../core/errors.ts'
 import { repeatCommand } from '../core/replay-command.ts'
-import { findingsOfRun, overloadWarnings } from '../core/results/finding.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
+import { withOverload } from '../core/results/overload.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
@@ -146,18 +146,16 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
 
   // 4. Make the record.
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
-  const added = { ...testOf(progress), versions, ...(overload && { overload }), ...progress.timings() }
-  const record = makeRecord(withWarnings({ ...findings, ...added }, knownBugs), history)
+  const added = { ...testOf(progress), versions, ...progress.timings() }
+  const record = makeRecord(
+    withOverload(withWarnings({ ...findings, ...added }, knownBugs), overload, history),
+    history,
+  )
   return withQuotedLogs({ record, history, directory })
 }
 
 function withWarnings(findings: Findings, ofKnownBugs: readonly string[]): Findings {
-  const warnings = [
-    ...(findings.warnings ?? []),
-    ...ofKnownBugs,
-    ...overdueWarnings(findings.steps),
-    ...overloadWarnings(findings, findingsOfRun(findings)),
-  ]
+  const warnings = [...(findings.warnings ?? []), ...ofKnownBugs, ...overdueWarnings(findings.steps)]
   return warnings.length === 0 ? findings : { ...findings, warnings }
 }
 

@@ -24,6 +24,7 @@ export function seenByActors(
   const notChecked = [...(plans?.sweep?.notChecked ?? []), ...atEnd]
   return {
     closingResults,
+    standstills: [actors.standstills.doubt],
     ...(closing.warning && { warnings: [closing.warning] }),
     families: parts.families,
     plans: parts.plans,

@@ -39,6 +39,7 @@ export type PointSearchParts = {
   readonly scope: Scope
   readonly services: readonly ServiceNode[]
   readonly work: WorkWatch
+  readonly holdsBack?: ((nowNs: number) => boolean) | undefined
   readonly stallNs: number | undefined
 }
 
@@ -104,6 +105,9 @@ export class PointSearch {
   *#try(point: Point, stallNs: number): Task {
     const { host, isOver } = this.#parts.stage
     const stepFailed = `a step of point ${point.number} failed`
+    // This kill could free what the last one has stranded.
+    if (!(yield* this.#poll(() => this.#parts.holdsBack?.(host.nowNs()) !== true, Infinity)))
+      return this.#giveUp(RUN_ENDED, point)
     Object.assign(point, { outcome: 'not-reached', why: RUN_ENDED })
     if (!(yield* this.#crash(point, stallNs))) return this.#giveUp(stepFailed, point)
     // Heal the network first, so that the killed process does not restart with its link still blocked.

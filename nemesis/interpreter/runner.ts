@@ -29,6 +29,8 @@ import { WriteWatch } from './write-watch.ts'
 export type ServiceSteps = {
   taskOf(plan: FaultPlan, stage: Stage, interpreter: Interpreter): Task
   readonly doing: string | undefined
+  /** True while a random fault must wait for the service's earlier inputs. */
+  readonly hasWorkLeft: boolean
 }
 
 export type PlanSetting = {
@@ -47,6 +49,8 @@ export type PlanSetting = {
   /** The instances of the user's service, and what carries out `--nemesis service-steps`, which a dry run lacks. */
   readonly instances?: readonly string[]
   readonly serviceSteps?: ServiceSteps | undefined
+  /** Returns true while a fault whose time ordeal chooses must wait for the system to recover. */
+  readonly holdsBack?: ((nowNs: number) => boolean) | undefined
   /** How long each crash point stalls its link, if the user chose a time. */
   readonly stallNs?: number | undefined
   /** Returns true once the run is known to be invalid. `--nemesis log-points` then tries no further line. */
@@ -199,6 +203,7 @@ export class PlanRunner implements PlansBeside {
       scope,
       services: application.services,
       work,
+      holdsBack: this.#setting.holdsBack,
       stallNs: this.#setting.stallNs,
     })
     return this.#search.run(plan.crashPoints)

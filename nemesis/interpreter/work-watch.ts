@@ -11,6 +11,8 @@ export class WorkWatch {
   readonly #open = new Map<number, ClientOp>()
   /** The `add` operations by their values, in the order in which they were sent. */
   readonly #inputs = new Map<unknown, Input>()
+  /** Those that are accepted, and not yet shown. */
+  readonly #unshown = new Set<Input>()
   #lastSuccessNs = -1
   /** The number of requests that the application has fully processed. */
   shown = 0
@@ -37,7 +39,9 @@ export class WorkWatch {
     else if (op.f === 'read') this.#read(call, op)
     else {
       const input = this.#inputs.get(call.value)
-      if (input !== undefined) input.isAccepted = true
+      if (input === undefined) return
+      input.isAccepted = true
+      if (!input.isShown) this.#unshown.add(input)
     }
   }
 
@@ -62,7 +66,12 @@ export class WorkWatch {
 
   /** Returns how many acknowledged adds that were sent between these times have not yet appeared in every consumer's reads. */
   backlog(sinceNs: number, untilNs: number): number {
-    return this.#acceptedSince(sinceNs).filter(({ sentNs, isShown }) => sentNs <= untilNs && !isShown).length
+    return this.unshown(untilNs).filter(({ sentNs }) => sentNs >= sinceNs).length
+  }
+
+  /** Returns the acknowledged adds that were sent until this time, and have not yet appeared in every consumer's reads. */
+  unshown(untilNs: number): readonly Readonly<Input>[] {
+    return [...this.#unshown].filter(({ sentNs }) => sentNs <= untilNs)
   }
 
   #acceptedSince(sinceNs: number): readonly Input[] {
@@ -76,6 +85,7 @@ export class WorkWatch {
       input.isShown = input.shownBy.add(call.value).size === this.#consumers
       if (!input.isShown) continue
       this.shown += 1
+      this.#unshown.delete(input)
       this.newestShownNs = Math.max(this.newestShownNs, input.sentNs)
     }
   }

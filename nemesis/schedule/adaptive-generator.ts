@@ -7,7 +7,7 @@
  *                                  ^ new leader  ^ all nodes serve again
  *
  * A family that never had a turn would make the run unknown. So waits end early, and later faults come faster, if that is the only way
- * to give every family its first turn.
+ * to give every family its first turn. Only the wait for a system that stands still never ends early, because a fault could cure it.
  */
 import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
@@ -35,16 +35,20 @@ export type AdaptiveRun = {
   /** True if the user or the system fixed the durations of faults or quiet periods. The schedule is then never compressed. */
   readonly keepsTimes: boolean
   readonly steering: Steering
-  /** Returns the node that this worker calls. */
-  nodeOf(worker: number): string
   /** Returns the leader if one was seen after this time. */
   leaderSince(timeNs: number): string | undefined
   /** Returns the nodes that this fault of the schedule has hit, or undefined if it is not in force. */
   nodesHit(fault: number): readonly string[] | undefined
-  /** Returns true if the workload has consumers, and they have handled no input that was sent after this time. */
-  lacksEffectSince?(timeNs: number): boolean
+  /** Returns true while the system has not recovered, and still has time for that. */
+  holdsBack(nowNs: number): boolean
   /** A run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
-  readonly overtime?: { wants(planned: PlannedFault, timeNs: number): boolean; finish(atNs: number): void } | undefined
+  readonly overtime?:
+    | {
+        wants(planned: PlannedFault, timeNs: number): boolean
+        postpone(atNs: number): void
+        finish(atNs: number): void
+      }
+    | undefined
 }
 
 type Plan = AdaptiveRun & {
@@ -59,14 +63,13 @@ type State = {
   readonly lastNs: number
   /** The time of the next injection or heal. It is absent while that action still waits for the system. */
   readonly dueNs?: number | undefined
-  /** When the nemesis last finished an action. `serving`, `writes` and `recoveredNs` cover only the time since then. */
+  /** When the nemesis last finished an action. `writes` and `recoveredNs` cover only the time since then. */
   readonly sinceNs: number
-  readonly serving: readonly string[]
   /** A read may come from a node that is cut off, so it shows that the system works only in a workload that writes nothing. */
   readonly writes: 'none' | 'tried' | 'succeeded'
   readonly recoveredNs?: number | undefined
-  /** This many nodes must serve again after a fault. It may be fewer than all, because in some systems only the leader serves. */
-  readonly usualNodes?: number | undefined
+  /** The last time at which a fault was held back. */
+  readonly heldNs: number
 }
 
 /** The generator must be combined with `ticks`, which wakes it periodically. */
@@ -74,7 +77,7 @@ export function adaptiveGenerator(schedule: Schedule, run: AdaptiveRun): Generat
   const firstTurns = [...Map.groupBy(schedule, ({ fault }) => fault.type).values()].flatMap((all) => all.slice(0, 1))
   const firstTurnsNs = Math.max(0, ...firstTurns.map(({ atNs, durationNs }) => Math.min(atNs + durationNs, run.timeNs)))
   const plan = { ...run, moments: momentsOf(schedule), firstTurnsNs }
-  return new Adaptive(plan, { position: 0, lastNs: 0, sinceNs: 0, serving: [], writes: 'none' })
+  return new Adaptive(plan, { position: 0, lastNs: 0, sinceNs: 0, heldNs: 0, writes: 'none' })
 }
 
 export const ticks: Generator = {
@@ -96,7 +99,7 @@ class Adaptive implements Generator {
   }
 
   next({ timeNs, free }: Context): GeneratorStep {
-    const { position, dueNs, serving, usualNodes } = this.#state
+    const { position, dueNs } = this.#state
     const moment = this.#plan.moments[position]
     if (moment === undefined) {
       this.#plan.overtime?.finish(timeNs)
@@ -106,36 +109,34 @@ class Adaptive implements Generator {
     const wanted = this.#nextWanted(timeNs)
     if (wanted > position) return { type: 'pending', next: this.#with({ position: wanted, dueNs: undefined }) }
     if (timeNs < (dueNs ?? 0)) return { type: 'pending', next: this }
+    if (this.#awaitsRecovery() && this.#plan.holdsBack(timeNs)) {
+      this.#plan.overtime?.postpone(timeNs)
+      return { type: 'pending', next: this.#with({ heldNs: timeNs, dueNs: undefined }) }
+    }
     if (dueNs === undefined) {
       const readyNs = this.#readyNs(moment, timeNs)
       if (readyNs === undefined) return { type: 'pending', next: this }
       const tickNs = Math.max(Math.round(readyNs / TICK_NS) * TICK_NS, nextTick(timeNs))
       return { type: 'pending', next: this.#with({ dueNs: tickNs }) }
     }
-    // A node that did not come back in time may never do so, and must not hold up every later fault.
-    const nodes = this.#awaitsRecovery()
-      ? Math.min(usualNodes ?? serving.length, Math.max(1, serving.length))
-      : usualNodes
-    const next = this.#with({ position: position + 1, lastNs: dueNs, dueNs: undefined, usualNodes: nodes })
+    const next = this.#with({ position: position + 1, lastNs: dueNs, dueNs: undefined })
     return { type: 'op', op: { worker: 'nemesis', f: moment.f, value: moment.planned.id }, next }
   }
 
   update(event: GeneratorEvent): Generator {
     const { type, worker, timeNs } = event
-    if (worker === 'nemesis')
-      return this.#with({ sinceNs: timeNs, serving: [], writes: 'none', recoveredNs: undefined })
-    const state = this.#state
-    const node = this.#plan.nodeOf(worker)
-    const { steering } = this.#plan
-    const serving = type !== 'ok' || state.serving.includes(node) ? state.serving : [...state.serving, node]
-    const isAwaited = state.writes !== 'succeeded' && outageKindOf(event, steering) === 'write'
-    const writes = isAwaited ? (hasSucceeded(event) ? 'succeeded' : 'tried') : state.writes
-    if (serving === state.serving && writes === state.writes) return this
-    const isRecovered = writes !== 'tried' && serving.length >= (state.usualNodes ?? 1)
+    if (worker === 'nemesis') return this.#with({ sinceNs: timeNs, writes: 'none', recoveredNs: undefined })
+    const { writes, recoveredNs, dueNs } = this.#state
+    if (writes === 'succeeded') return this
+    if (outageKindOf(event, this.#plan.steering) !== 'write')
+      return type === 'ok' && writes === 'none' && recoveredNs === undefined
+        ? this.#with({ recoveredNs: timeNs })
+        : this
+    if (hasSucceeded(event)) return this.#with({ writes: 'succeeded', recoveredNs: timeNs })
+    if (writes === 'tried') return this
     // A successful read counts as recovery only until a write is tried. Revoke such a recovery, so the next fault does not come too early.
-    if (!isRecovered && state.recoveredNs !== undefined && this.#awaitsRecovery())
-      return this.#with({ serving, writes, recoveredNs: undefined, dueNs: undefined })
-    return this.#with({ serving, writes, recoveredNs: isRecovered ? (state.recoveredNs ?? timeNs) : undefined })
+    const isRevoked = recoveredNs !== undefined && this.#awaitsRecovery()
+    return this.#with({ writes: 'tried', recoveredNs: undefined, dueNs: isRevoked ? undefined : dueNs })
   }
 
   /** Returns the position of the next injection or heal that the run still needs. */
@@ -161,8 +162,8 @@ class Adaptive implements Generator {
 
   /** Returns the time at which an injection or heal is due, or undefined if it still has to wait for the system. */
   #readyNs({ f, atNs, planned }: DueAction, nowNs: number): number | undefined {
-    const { moments, timeNs, firstTurnsNs, keepsTimes } = this.#plan
-    const { position, lastNs, recoveredNs } = this.#state
+    const { moments, timeNs, firstTurnsNs, keepsTimes, overtime } = this.#plan
+    const { position, lastNs, recoveredNs, heldNs } = this.#state
     const beforeNs = moments[position - 1]?.atNs ?? 0
     const isHurried = !keepsTimes && beforeNs < firstTurnsNs
     const gapNs = (atNs - beforeNs) * (isHurried ? Math.min(1, (timeNs - lastNs) / (firstTurnsNs - beforeNs)) : 1)
@@ -172,21 +173,21 @@ class Adaptive implements Generator {
     if (waitNs === undefined) return plannedNs
     const neededNs = (firstTurnsNs - atNs) * (keepsTimes ? 1 : FASTEST)
     const lastChanceNs = neededNs > 0 ? timeNs - neededNs : Number.POSITIVE_INFINITY
-    // The wait for consumers has no limit of its own, because another fault could revive a stuck one and so hide its bug.
-    const awaitsConsumers = f === 'apply' && position > 0 && this.#plan.lacksEffectSince?.(this.#state.sinceNs) === true
-    if (awaitsConsumers && nowNs < lastChanceNs) return undefined
-    const latestNs = Math.min(plannedNs + waitNs, lastChanceNs)
+    // Too little of the run is left after a slow recovery, so the spare faults of the overtime take over, at their full length.
+    if (overtime !== undefined && neededNs > 0 && heldNs > timeNs - neededNs * FASTEST && nowNs < timeNs)
+      return undefined
+    const latestNs = Math.min(Math.max(plannedNs, heldNs) + waitNs, lastChanceNs)
     const wantedNs = f === 'apply' ? this.#afterRecovery(planned, gapNs, nowNs) : this.#afterFailover(planned, nowNs)
     if (wantedNs === undefined && nowNs < Math.max(plannedNs, latestNs)) return undefined
     return Math.max(plannedNs, Math.min(wantedNs ?? nowNs, latestNs))
   }
 
   #afterRecovery({ fault }: PlannedFault, gapNs: number, nowNs: number): number | undefined {
-    const { sinceNs, recoveredNs } = this.#state
+    const { sinceNs, recoveredNs, heldNs } = this.#state
     if (recoveredNs === undefined) return undefined
     const lacksLeader = dependsOnLeader(fault) && this.#plan.leaderSince(sinceNs) === undefined
     if (lacksLeader && nowNs < recoveredNs + LEADER_WAIT_NS) return undefined
-    return recoveredNs + Math.min(AFTER_RECOVERY_NS, gapNs / 2)
+    return Math.max(recoveredNs, heldNs) + Math.min(AFTER_RECOVERY_NS, gapNs / 2)
   }
 
   #afterFailover({ id, durationNs }: PlannedFault, nowNs: number): number | undefined {

@@ -6,7 +6,6 @@
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
 import { withPlainNotation } from '../../harness/core/plain-words.ts'
-import { findingsOfRun, overloadWarnings } from '../../harness/core/results/finding.ts'
 import { idleCutWarnings } from '../../harness/core/results/idle-cuts.ts'
 import { overdueWarnings } from '../../harness/core/results/overdue-steps.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
@@ -114,10 +113,7 @@ export function textReport(record: RunRecord, history: History, options: TextOpt
     ...clients,
     ...(
       (record.app && record.warnings) ??
-      idleCutWarnings(record.faults).concat(
-        record.closing?.warning ?? [],
-        overloadWarnings(record, findingsOfRun(record)),
-      )
+      idleCutWarnings(record.faults).concat(record.closing?.warning ?? [])
     ).flatMap((text) => rows('warning', text, paint)),
     ...riskRows(record, diagnosis?.next, paint),
     ...shortLines(untriedRows(record), 0, paint),

@@ -64,6 +64,10 @@ export function isFinding(doubt: Doubt): boolean {
   return rowOf(doubt)?.isFinding === true
 }
 
+export function restsOnTimeout(code: string): boolean {
+  return Object.hasOwn(REASONS, code) && REASONS[code as DoubtCode].restsOnTimeout === true
+}
+
 /** Returns the name under which a suite lists the doubt. */
 export function nameOfDoubt({ code, name }: Doubt): string {
   return name ?? code

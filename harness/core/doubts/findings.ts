@@ -7,12 +7,29 @@ export const FINDINGS = {
       'After the last fault, the system did not come back, no node served some kind of request, or a lease did not end.',
     remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
     isFinding: true,
+    restsOnTimeout: true,
   },
   degraded: {
-    meaning: 'The system served at the end, but through fewer nodes or with more failures than at first.',
+    meaning: 'The system served after a fault, but through fewer nodes or with more failures than at first.',
     remedy:
       "Look for the cause in the servers' logs. If the system limits its rate, give a lower --rate. A suite's `known` can accept this finding alone.",
     isFinding: true,
+    restsOnTimeout: true,
+  },
+  standstill: {
+    meaning:
+      'The system served nothing for the whole recovery time while a connected majority ran. A later fault or heal may have cured it.',
+    remedy: "Look for the cause in the servers' logs. If the system is only slow, give a longer --recovery-time.",
+    isFinding: true,
+    restsOnTimeout: true,
+  },
+  'stranded-work': {
+    meaning:
+      'Some inputs waited for the whole recovery time, and were handled only after a later fault, such as a restart.',
+    remedy:
+      'Let the application retry or give back the work that has failed. If it does so only later, give a longer --recovery-time.',
+    isFinding: true,
+    restsOnTimeout: true,
   },
   'client-not-recovered': {
     meaning:
@@ -20,16 +37,19 @@ export const FINDINGS = {
     remedy:
       'Let your client reconnect after an error. If it is only slow, keep calling until it succeeds, or give cluster() a longer `recoveryTime`.',
     isFinding: true,
+    restsOnTimeout: true,
   },
   'stuck-consumer': {
     meaning: 'In a test with `cluster()`, the broker had messages for a consumer that no longer handled any.',
     remedy: 'Let your consumer reconnect and subscribe again after an error, or exit.',
     isFinding: true,
+    restsOnTimeout: true,
   },
   'replica-behind': {
     meaning: 'A replica did not catch up after the last fault.',
     remedy: "Look for the cause in that node's log. If the replica is only slow, give a longer --recovery-time.",
     isFinding: true,
+    restsOnTimeout: true,
   },
   'unexpected-exit': {
     meaning: 'A server exited, and no fault explains that.',
@@ -46,11 +66,13 @@ export const FINDINGS = {
     meaning: 'A server was stuck after the last fault, so ordeal restarted it to read its data.',
     remedy: "Look for the cause in that server's log. If the server is only slow, give a longer --recovery-time.",
     isFinding: true,
+    restsOnTimeout: true,
   },
   'unanswered-sends': {
     meaning:
       'A producer worked again after the faults, but some of its earlier sends got neither a result nor an error.',
     remedy: 'Give each send a timeout. If your library has one, set --client-recovery to that time.',
     isFinding: true,
+    restsOnTimeout: true,
   },
 } as const satisfies Reasons

@@ -6,6 +6,8 @@ export type Reason = {
   readonly remedy: string
   /** If set, ordeal saw the system misbehave, rather than failing to test it. A suite's `known` can accept such a finding. */
   readonly isFinding?: true
+  /** If set, the finding is that something took too long, which an overloaded machine can cause too. */
+  readonly restsOnTimeout?: true
 }
 
 export type Reasons = { readonly [code: string]: Reason }

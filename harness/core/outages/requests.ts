@@ -18,7 +18,7 @@ const READS = /^(read|(poll|exists|leads|peek|get|holder)$)/
 /** These operations block until messages arrive, so a slow response does not indicate an outage. */
 export const RECEIVES: ReadonlySet<string> = new Set(['poll', 'consume', 'drain'])
 /** The op types (`f`) whose key names a topic or a queue. */
-const ON_QUEUE: ReadonlySet<string> = new Set([...RECEIVES, 'send', 'publish', 'enqueue', 'dequeue'])
+export const ON_QUEUE: ReadonlySet<string> = new Set([...RECEIVES, 'send', 'publish', 'enqueue', 'dequeue'])
 /** The error codes of fire-and-forget sends, for which the client asked for no acknowledgement. */
 const SENT = ['UNCONFIRMED', 'UNACKNOWLEDGED']
 

@@ -54,23 +54,6 @@ export function showsFinding(run: Judged, wanted: RunFinding): boolean {
   return findingsOfRun(run).some(isSame)
 }
 
-/** An overloaded machine can keep a healthy system from coming back in time. It excuses no exit, crash or anomaly. */
-export function mayComeFromOverload(
-  { overload }: Pick<RunRecord, 'overload'>,
-  { kind, name }: Pick<RunFinding, 'kind' | 'name'>,
-): boolean {
-  return overload !== undefined && kind === 'failure' && name !== 'unexpected-exit'
-}
-
-/** Returns a warning if the machine's overload may have caused one of these findings. */
-export function overloadWarnings(
-  run: Pick<RunRecord, 'overload'>,
-  findings: readonly Pick<RunFinding, 'kind' | 'name'>[],
-): readonly string[] {
-  if (!findings.some((each) => mayComeFromOverload(run, each))) return []
-  return [`The machine was overloaded (${run.overload}), which may have kept the system from coming back in time.`]
-}
-
 /** Returns the first finding that a user means by this name. The name `crash` means any crash. */
 export function findingNamed(run: Judged, name: string): RunFinding | undefined {
   const findings = findingsOfRun(run)

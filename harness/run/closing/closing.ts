@@ -8,6 +8,7 @@ import type { Generator } from '../../contracts/generator.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
 import { type ClientOp, isClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
+import type { Outage } from '../../core/outages/outage.ts'
 import { TAKES } from '../../core/outages/requests.ts'
 import { isProbe } from '../../core/probes.ts'
 import { CLOSING_CHECKER, type ClosingRecord } from '../../core/results/closing.ts'
@@ -119,6 +120,11 @@ export class ClosingPhase {
   #noteRead(op: ClientOp, worker: number): void {
     this.#reads.note(op, worker)
     this.#failing = op.type === 'ok' ? undefined : { fromNs: this.#failing?.fromNs ?? op.time, toNs: op.time }
+  }
+
+  /** Returns how many nodes must serve writes, or reads, in a system that has recovered. */
+  demandOf(of: Outage['of']): number {
+    return this.#recovery.demandOf(of)
   }
 
   /** Says what the phase waits for, for the status line. */

@@ -164,11 +164,34 @@ export class LeaderTurns {
       const named = isServed && losers.length > 0 ? yield* this.#asNemesis(this.#parts.leader()) : undefined
       const rival = losers.find((loser) => loser === named?.leader && !named.isGuessed)
       if (isServed && rival === undefined) return undefined
-      if (nowNs >= untilNs)
-        return rival === undefined
-          ? `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
-          : `${rival} became the leader in its place`
+      if (nowNs >= untilNs && rival !== undefined) return `${rival} became the leader in its place`
+      if (nowNs >= untilNs) break
       yield sleep(PAUSE_NS.afterWrite)
+    }
+    if (this.doubt === undefined) yield* this.#awaitAnyCommit(side, untilNs - withinNs)
+    return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
+  }
+
+  /**
+   * The heal would cure a majority that has stalled, so it first gets the rest of the recovery time. Every node is asked, because the
+   * store may have kept or chosen another leader than the one that the cuts aim at.
+   */
+  *#awaitAnyCommit(side: readonly string[], beganNs: number): Stages {
+    const workers = [...new Set(this.#voters.flatMap((node) => this.#parts.workersAt(node).slice(0, 1)))]
+    for (let nowNs = beganNs; ; yield sleep(PAUSE_NS.afterWrite)) {
+      const isLast = nowNs >= beganNs + this.#parts.recoveryNs
+      let lastError: string | undefined
+      for (const worker of workers) {
+        const sent = yield* this.#writes.send(this.#writes.unusedKey(), worker)
+        if (sent.isServed) return
+        lastError = sent.lastError ?? lastError
+        nowNs = sent.nowNs
+      }
+      if (!isLast) continue
+      const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
+      const sentence = `in the turn of ${this.node} to lead, no write succeeded for ${span}, although ${listed(side)} were a connected majority`
+      this.doubt = { ...because('standstill', sentence), ...(lastError && { lastError }) }
+      return
     }
   }
 

@@ -56,12 +56,20 @@ export class RecoveryWatch {
     if (of === undefined || isMeantToAbort(op.value)) return
     const kind = this.#kinds[of].get(f) ?? new RequestKind(f, of)
     this.#kinds[of].set(f, kind)
-    const isIdle = op.type === 'ok' && (changedNothing(op, rules) || isServed?.(op.value) === false)
-    const outcome = isIdle ? 'idle' : hasSucceeded(op) ? 'served' : 'failed'
+    const outcome = isIdle(op, this.#workload) ? 'idle' : hasSucceeded(op) ? 'served' : 'failed'
     kind.note(node, outcome, time, error)
     if (this.round !== undefined) kind.noteInRound(this.round, node, outcome, error)
     else if (outcome !== 'failed') kind.wasTested = true
     if (this.round === undefined && this.isAtFirst(time)) this.#noteAtFirst(kind, node, outcome, time)
+    if (this.round === undefined && outcome !== 'idle')
+      kind.sideBySide.note(node, outcome === 'served', this.#lastFaultNs !== undefined)
+  }
+
+  /** Returns how many nodes must serve writes, or reads. It is 0 if none has ever been served. */
+  demandOf(of: RequestKind['of']): number {
+    let demand = 0
+    for (const kind of this.#kinds[of].values()) if (kind.served > 0) demand = Math.max(demand, this.#demand(kind))
+    return demand
   }
 
   /** Returns true if this round has tried each kind of request on enough nodes, and at least this often. */
@@ -141,16 +149,16 @@ export class RecoveryWatch {
   /**
    * Returns how many nodes must serve this kind. They are counted and not named, because the leader may have changed. A short beginning
    * does not try everything everywhere, so a node that wrote then is expected to serve every kind that it has ever served, unless it
-   * refused that kind then.
+   * refused that kind then. A node that joined later counts once it has served side by side with the others.
    */
-  #demand({ of, first, servedNs }: RequestKind): number {
+  #demand({ of, first, servedNs, sideBySide }: RequestKind): number {
     const alike = this.#servingAtFirst(of).filter((node) => servedNs.has(node))
     const writers = this.#servingAtFirst('write').filter((node) => !first.has(node) && (servedNs.get(node) ?? -1) >= 0)
     const able = [...alike, ...writers].filter((node) => {
       const { served = 0, failed = 0 } = first.get(node) ?? {}
       return (served > 0 || failed === 0) && this.#isMember(node)
     })
-    return Math.max(1, new Set(able).size)
+    return Math.max(1, new Set(able).size, sideBySide.most.filter(this.#isMember).length)
   }
 
   /** If a node refused until another had stopped serving, it has replaced that one as the leader, and only one of them counts. */
@@ -186,6 +194,13 @@ export class RecoveryWatch {
       ? `${listed(refusing)} ${what} in the ${span} after the last fault`
       : `${listed(refusing)} ${what} for ${span} at the end, with no fault in force`
   }
+}
+
+/** Returns true for an answer that proves nothing either way, such as an empty poll, or a lock that is already taken. */
+export function isIdle(op: ClientOp, { schema, closing }: Workload): boolean {
+  return (
+    op.type === 'ok' && (changedNothing(op, { functions: schema }) || closing?.isServed?.[op.f]?.(op.value) === false)
+  )
 }
 
 function riseOf({ f, rise }: RequestKind): string {

@@ -1,6 +1,7 @@
 /** Compares how one kind of request, such as a compare-and-set, fares at the end of a run with how it fared at first. */
 import type { OpError } from '../../core/history/op.ts'
 import type { Outage } from '../../core/outages/outage.ts'
+import { SideBySide } from './side-by-side.ts'
 
 /** A request is `idle` if its answer proves nothing either way, as when a lock is already taken. */
 export type Outcome = 'served' | 'failed' | 'idle'
@@ -27,6 +28,7 @@ export class RequestKind {
   readonly first = new Map<string, Tally>()
   /** The time at which each node that was ever asked last served a request, or -1. */
   readonly servedNs = new Map<string, number>()
+  readonly sideBySide: SideBySide = new SideBySide()
   served = 0
   /** True if a request got an answer in the main phase. */
   wasTested = false

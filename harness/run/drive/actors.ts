@@ -2,7 +2,6 @@
 
 import { familyOn } from '../../../nemesis/families/real-files.ts'
 import { PlanRunner, type ServiceSteps } from '../../../nemesis/interpreter/runner.ts'
-import { WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
 import { movesClocks } from '../../../nemesis/own-families.ts'
 import type { Host } from '../../../nemesis/tasks/ask.ts'
 import { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
@@ -21,13 +20,16 @@ import { type ScheduleParts, scheduleOf } from '../schedule-of.ts'
 import { ServerWatch } from '../servers/server-watch.ts'
 import { ConditionLog } from './conditions.ts'
 import { EarlyEnd, type EarlyEndParts } from './early-end.ts'
+import { EffectWaits } from './effect-waits.ts'
 import { LeaderLog } from './leader-log.ts'
 import { type DrawFor, Overtime } from './overtime.ts'
 import { runProgram } from './phases.ts'
 import { outageRulesOf, Prober } from './prober.ts'
 import { Progress } from './progress.ts'
 import { withRemembered } from './remembered-faults.ts'
+import { type RequestWaitParts, RequestWaits } from './request-waits.ts'
 import { resolveTargets } from './resolve-targets.ts'
+import { type Awaited, StandstillWatch } from './standstill-watch.ts'
 
 export type ActorParts = ScheduleParts &
   EarlyEndParts & {
@@ -46,6 +48,7 @@ export type Actors = {
   readonly early: EarlyEnd
   readonly overtime: Overtime | undefined
   readonly closing: ClosingPhase
+  readonly standstills: StandstillWatch
   record(ops: readonly Op[]): void
   begin(host: Host): void
 }
@@ -78,7 +81,10 @@ export function createActors(
 ): Actors {
   const { scenario, workload, families, runtime } = parts
   const host = new LaterHost(nodes)
-  const { schedule, waits, plans, startPlans, plannedEndNs, overtime } = faultsOf(parts, drawn, host)
+  const isMember = (node: string) => conditions.members.includes(node)
+  const standstills = standstillWatchOf(parts, { demandOf: (of) => closing.demandOf(of), isMember })
+  const { holdsBack } = standstills
+  const { schedule, waits, plans, startPlans, plannedEndNs, overtime } = faultsOf({ ...parts, holdsBack }, drawn, host)
   const servers = new ServerWatch(parts, nodes, runtime.kind !== 'sim')
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
     plans,
@@ -89,26 +95,32 @@ export function createActors(
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
   const doing = () => (plans?.search ?? plans?.sweep ?? parts.serviceSteps)?.doing
   const awaited = workload.awaited?.bind(workload) ?? (() => undefined)
-  const progress = new Progress(plannedEndNs, nemesis, doing, awaited, overtime, () => closing.awaited)
+  const progress = new Progress(
+    plannedEndNs,
+    nemesis,
+    doing,
+    awaited,
+    overtime,
+    (timeNs) => standstills.awaitedAt(timeNs) ?? closing.awaited,
+  )
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]
   const faultChanges = () => changes
-  const work = waits ? effectsWatchOf(parts) : undefined
-  const live = { work, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
+  const live = { holdsBack, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
   const closing: ClosingPhase = new ClosingPhase(parts, called, {
     keptClients: parts.keptClients,
     leaders: parts.leaders,
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
-    isMember: (node) => conditions.members.includes(node),
+    isMember,
     hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),
   })
   const program = runProgram(parts, schedule, called, { ...live, closing })
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
-  const listeners = [progress, early, closing, plans, overtime, work]
+  const listeners = [progress, early, closing, plans, overtime, standstills]
   const record = (ops: readonly Op[]): void => {
     for (const op of ops) {
       append(op)
@@ -123,11 +135,25 @@ export function createActors(
     if (plans !== undefined) host.driver = ofDriver
     startPlans()
   }
-  return { conductor, nemesis, plans, leaders, conditions, servers, progress, early, overtime, closing, record, begin }
+  return {
+    conductor,
+    nemesis,
+    plans,
+    leaders,
+    conditions,
+    servers,
+    progress,
+    early,
+    overtime,
+    closing,
+    standstills,
+    record,
+    begin,
+  }
 }
 
 /** Divides the run's faults between the schedule of the nemesis and the runner of plans. */
-function faultsOf(parts: ActorParts & OnServers, drawn: Schedule, host: Host) {
+function faultsOf(parts: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBack'>, drawn: Schedule, host: Host) {
   const { scenario, families, runtime } = parts
   const { plans: given = [], triggers = [] } = parts.plans ?? {}
   // Random faults that wait for recovery must not share a schedule with replayed faults, whose fixed times they would delay.
@@ -144,9 +170,18 @@ function faultsOf(parts: ActorParts & OnServers, drawn: Schedule, host: Host) {
   return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime }
 }
 
-function effectsWatchOf({ scenario, workload }: ActorParts): WorkWatch | undefined {
-  if (!workload.checkers.includes(EVENTUALLY)) return undefined
-  return new WorkWatch(effectRulesOf(scenario.settings).consumers)
+function standstillWatchOf(
+  parts: ActorParts & OnServers,
+  served: Pick<RequestWaitParts, 'demandOf' | 'isMember'>,
+): StandstillWatch {
+  const { scenario, workload, serviceSteps } = parts
+  const awaited: Awaited[] = (['write', 'read'] as const).map(
+    (of) => new RequestWaits(of, { ...served, scenario, workload }),
+  )
+  // The driver of a service knows more about its inputs than the history shows, and reports the stranded ones itself.
+  if (serviceSteps !== undefined) awaited.push({ isDue: () => serviceSteps.hasWorkLeft })
+  else if (workload.checkers.includes(EVENTUALLY)) awaited.push(new EffectWaits(scenario))
+  return new StandstillWatch(awaited)
 }
 
 function outageActors(
@@ -162,7 +197,16 @@ function outageActors(
 }
 
 function runnerOf(
-  { scenario, workload, families, runtime, serviceSteps, isViolated, leaders }: ActorParts & OnServers,
+  {
+    scenario,
+    workload,
+    families,
+    runtime,
+    serviceSteps,
+    isViolated,
+    leaders,
+    holdsBack,
+  }: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBack'>,
   host: Host,
 ): PlanRunner {
   const { roles, seed, timeMs, untilPlansEnd, toleranceMs, stallMs } = scenario
@@ -172,6 +216,7 @@ function runnerOf(
     application: { services: servicesOf(scenario), consumers },
     instances: instancesOf(scenario),
     serviceSteps,
+    holdsBack,
     isViolated: () => isViolated?.() === true || rivalClaims({ spans: leaders?.terms?.() ?? [] }) !== undefined,
     steering: { functions: workload.schema },
     roles,

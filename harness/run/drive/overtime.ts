@@ -29,7 +29,7 @@ export class Overtime {
   readonly #scenario: Scenario
   readonly #plannedEndNs: () => number
   readonly #spares = new Map<number, NemesisRequest>()
-  /** The run gives up if no fault has begun or ended for this long, as when the next one waits for stuck consumers. */
+  /** The run gives up if no fault has begun or ended for this long. */
   readonly #timeoutNs: number
   #open: readonly NemesisRequest[]
   #lastActionNs = -Infinity
@@ -74,6 +74,11 @@ export class Overtime {
   wants({ id }: PlannedFault, timeNs: number): boolean {
     const request = this.#spares.get(id)
     return request === undefined ? timeNs < this.#plannedEndNs() : this.#open.includes(request)
+  }
+
+  /** Notes that the next fault still waits for a recovery. That wait has its own limit. */
+  postpone(timeNs: number): void {
+    this.#lastActionNs = timeNs
   }
 
   /** Notes that no fault is left to inject or to heal. */

@@ -46,8 +46,8 @@ export type LiveParts = {
   /** Returns how often a fault has begun or ended. */
   readonly faultChanges?: () => number
   readonly lastFaultNs?: () => number
-  /** The progress of the consumers, in a workload whose effects come late. */
-  readonly work?: { readonly newestShownNs: number } | undefined
+  /** Returns true while the next fault must wait for the system to recover. */
+  readonly holdsBack: (nowNs: number) => boolean
   readonly closing: ClosingPhase
 }
 
@@ -69,7 +69,7 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
       : paced
   const resumed = new ResumedLoad(load)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
-  const both = any(...faultGenerators(scenario, schedule, nodeOf, steering, live), clients(live ? resumed.main : load))
+  const both = any(...faultGenerators(scenario, schedule, steering, live), clients(live ? resumed.main : load))
   const end = live?.overtime ?? live?.plans
   const main = end === undefined ? timeLimit(scenario.timeMs * 1e6, both) : lastingUntil(end, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
@@ -123,7 +123,6 @@ function contextOf(subject: Subject, nodes: readonly string[], stream: string, l
 function faultGenerators(
   { pace, timeMs, faultTime, quietTime, election }: Scenario,
   schedule: Schedule,
-  nodeOf: (worker: number) => string,
   steering: Steering,
   live: LiveParts | undefined,
 ): readonly Generator[] {
@@ -133,11 +132,10 @@ function faultGenerators(
     timeNs: timeMs * 1e6,
     overtime: live.overtime,
     keepsTimes: (faultTime ?? quietTime ?? election?.faultMs) !== undefined,
-    nodeOf,
     steering,
     leaderSince: (timeNs) => live.leaders.leaderSince(timeNs),
     nodesHit: (fault) => live.nemesis.nodesHit(fault),
-    lacksEffectSince: (timeNs) => live.work !== undefined && live.work.newestShownNs < timeNs,
+    holdsBack: live.holdsBack,
   })
   return [nemesis(adaptive), ...clock]
 }

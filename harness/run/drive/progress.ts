@@ -30,7 +30,7 @@ export class Progress {
   readonly #doing: () => string | undefined
   readonly #awaited: (value: Json) => string | undefined
   readonly #overtime: Overtime | undefined
-  readonly #closingAwaits: (() => string | undefined) | undefined
+  readonly #recoveryAwaits: ((timeNs: number) => string | undefined) | undefined
   readonly #counts = { invoke: 0, ok: 0, fail: 0, info: 0 }
   #lastFinalValue: Json | undefined
   #phase: RunPhase | 'starting' = 'starting'
@@ -42,9 +42,9 @@ export class Progress {
     doing: () => string | undefined,
     awaited: (value: Json) => string | undefined,
     overtime?: Overtime,
-    closingAwaits?: () => string | undefined,
+    recoveryAwaits?: (timeNs: number) => string | undefined,
   ) {
-    this.#closingAwaits = closingAwaits
+    this.#recoveryAwaits = recoveryAwaits
     this.#overtime = overtime
     this.#awaited = awaited
     this.#doing = doing
@@ -70,8 +70,9 @@ export class Progress {
   /** Returns the status of a run on real servers, whose time also passes while no op is recorded. */
   statusAt(timeNs: number): RunStatus {
     const late = this.#phase === 'main' ? this.#overtime?.awaitedAt(timeNs) : undefined
-    if (late !== undefined) return { ...this.status, timeNs, mainNs: Infinity, waitsFor: late }
-    const waitsFor = this.#closingAwaits?.() ?? this.#waitsFor(timeNs)
+    const recovery = this.#recoveryAwaits?.(timeNs)
+    if (late !== undefined) return { ...this.status, timeNs, mainNs: Infinity, waitsFor: recovery ?? late }
+    const waitsFor = recovery ?? this.#waitsFor(timeNs)
     return { ...this.status, timeNs, ...(waitsFor && { waitsFor }) }
   }
 

@@ -26,6 +26,7 @@ import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../
 import { errorClasses, outageFields } from './availability.ts'
 import { LOST_DISK, unknownIfDiskLost } from './lost-disk.ts'
 import { withLostWrite } from './lost-write.ts'
+import { STANDSTILLS } from './standstills.ts'
 import { summarize } from './summary.ts'
 
 /** What was seen during a run, and what its checkers found. The rest of the record is computed from this and the history. */
@@ -59,7 +60,7 @@ export function seenByTheRun(
   const asked = new Set([...checked.map(({ checker }) => checker), ...(why === undefined ? [] : [HISTORY])])
   const seen = (record?.results ?? []).filter(({ checker, isMonitor }) =>
     some
-      ? [LOST_DISK, RECOVERY, SERVERS, CLOSING_CHECKER, LENGTH_CHECKER, APP].includes(checker)
+      ? [LOST_DISK, RECOVERY, SERVERS, CLOSING_CHECKER, STANDSTILLS, LENGTH_CHECKER, APP].includes(checker)
       : isMonitor || !asked.has(checker),
   )
   if (why === undefined) return seen

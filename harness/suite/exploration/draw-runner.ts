@@ -3,11 +3,9 @@ import { globSync, lstatSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { listed } from '../../../reports/format.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
-import { because, type Doubt, doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
+import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
-import { mayComeFromOverload } from '../../core/results/finding.ts'
-import type { RunRecord } from '../../core/results/record.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
@@ -114,7 +112,7 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
 function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
   const { record, directory } = finished
   const findings = occurrencesIn(finished, preparer.system)
-  const doubt = doubtsOf(record).find((each) => !isFinding(each)) ?? doubtOfOverload(record, findings)
+  const doubt = doubtsOf(record).find((each) => !isFinding(each))
   const confirmed = record.faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   return {
     test,
@@ -127,12 +125,6 @@ function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }
     findings,
     ...(doubt && { doubt: { code: doubt.code, sentence: clipped(doubt.sentence, LONGEST_SENTENCE) } }),
   }
-}
-
-/** A system that did not come back on an overloaded machine may have a real bug, so its draw has no conclusion and does not pass. */
-function doubtOfOverload(record: RunRecord, findings: readonly Occurrence[]): Doubt | undefined {
-  if (!findings.some((each) => mayComeFromOverload(record, each))) return undefined
-  return because('busy-machine', `the system did not come back in time on an overloaded machine (${record.overload})`)
 }
 
 async function runFollowUp(

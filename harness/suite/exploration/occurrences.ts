@@ -18,9 +18,9 @@ import { ANY_LOSS } from '../../core/results/anomaly-groups.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
 import { rankedIn } from '../../core/results/expectation.ts'
 import type { Occurrence } from '../../core/results/exploration.ts'
-import { overloadWarnings } from '../../core/results/finding.ts'
 import { consequencesOfLoss } from '../../core/results/lead-anomaly.ts'
 import { longestFaultMs } from '../../core/results/longest-fault.ts'
+import { mayComeFromOverload, overloadSentence } from '../../core/results/overload.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { EXITED } from '../../core/results/script-record.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -38,6 +38,8 @@ type Symptom = Omit<Occurrence, 'bugs' | 'unspecified' | 'faultsBefore'>
 const FAILURES: { readonly [code: string]: string } = {
   'not-recovered': 'The system did not come back after the faults',
   'needed-restart': 'A server was stuck until it was restarted',
+  standstill: 'The system stood still for longer than the recovery time',
+  'stranded-work': 'Work was stranded until a later fault',
   'replica-behind': 'A replica did not catch up',
   'unexpected-exit': 'A server exited by itself',
   degraded: 'The system served less after the faults than before',
@@ -65,7 +67,9 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => {
       const before = faultsBefore(symptom, run)
-      const [overload] = overloadWarnings(record, [symptom])
+      const overload = mayComeFromOverload(record, symptom)
+        ? asSentence(overloadSentence(record.overload ?? ''))
+        : undefined
       const unspecified = whyUnspecified(symptom, before, record, system) ?? overload
       const evidence = clipped(symptom.evidence, EVIDENCE_LENGTH)
       const bugs = bugsOf(symptom.name, record, system)

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { SEEDED, steeringOf } from '../../../harness/core/outages/steering.ts'
 import { any } from '../../../harness/generator/any.ts'
 import { delay } from '../../../harness/generator/delay.ts'
 import { limit } from '../../../harness/generator/limit.ts'
@@ -20,7 +19,7 @@ const fault = (id, at, more = {}, type = 'kill', target = 'one') => ({
 const HOLDS = { awaitsFailoverNs: 30 * S }
 const WAITS = { awaitsRecoveryNs: 20 * S }
 
-/** Returns the whole seconds at which faults begin and end. Two clients write to n0 and n1, and `works` says when they succeed. */
+/** Returns the whole seconds at which faults begin and end. Two clients write, and `works` says when they succeed. */
 function secondsOf(
   schedule,
   { works = () => true, newLeaderAt = Number.POSITIVE_INFINITY, load = counting('write'), ...run } = {},
@@ -29,8 +28,8 @@ function secondsOf(
   const faults = adaptiveGenerator(schedule, {
     timeNs: 60 * S,
     keepsTimes: false,
-    steering: SEEDED,
-    nodeOf: (worker) => `n${worker}`,
+    steering: { functions: { lookup: { service: 'read' } } },
+    holdsBack: () => false,
     leaderSince: () => (nowNs < newLeaderAt * S ? 'n0' : 'n1'),
     nodesHit: () => ['n0'],
     ...run,
@@ -65,18 +64,11 @@ describe('adaptiveGenerator', () => {
     )
   })
 
-  it.each(['consume', 'declare', 'get', 'lookup'])(
-    "takes '%s' for a write only in the simulator, whose seeds depend on that",
-    (f) => {
-      const run = {
-        works: (_at, _worker, each) => each === f,
-        load: sequence(limit(5, counting(f)), counting('publish')),
-      }
-      const secondsOn = (isReal) =>
-        secondsOf([fault(0, 2)], { ...run, steering: steeringOf({ lookup: { service: 'read' } }, isReal) })
-      expect([secondsOn(true), secondsOn(false)]).toEqual([[], [2, 6]])
-    },
-  )
+  it.each(['consume', 'declare', 'get', 'lookup'])("does not take '%s' for a write", (f) => {
+    const works = (_at, _worker, each) => each === f
+    const load = sequence(limit(5, counting(f)), counting('publish'))
+    expect(secondsOf([fault(0, 2)], { works, load })).toEqual([])
+  })
 
   it('holds a fault until two seconds after the failover, and postpones the later faults', () => {
     expect(secondsOf([fault(0, 2, HOLDS), fault(1, 9)], { newLeaderAt: 12 })).toEqual([2, 14, 17, 21])
@@ -90,20 +82,15 @@ describe('adaptiveGenerator', () => {
     expect(secondsOf([fault(0, 2, HOLDS)], { nodesHit: () => undefined })).toEqual([2, 6])
   })
 
-  it('waits until as many nodes serve as before', () => {
-    const works = (at, worker) => worker === 1 || at < 2 || at > 15
-    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS)], { works })).toEqual([2, 6, 16, 20])
+  it('lets a fault follow one second after a slow recovery', () => {
+    const holdsBack = (nowNs) => nowNs > 6 * S && nowNs < 40 * S
+    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS)], { holdsBack })).toEqual([2, 6, 41, 45])
   })
 
-  it('waits only once for a node that never comes back', () => {
-    const works = (at, worker) => worker === 1 || at < 2
-    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS), fault(2, 16, WAITS)], { works })).toEqual([2, 6, 29, 33, 36, 40])
-  })
-
-  it('holds faults back while the consumers are stuck, except for the first turn of a family', () => {
-    const stuck = { lacksEffectSince: () => true }
-    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS)], stuck)).toEqual([2, 6])
-    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS, 'pause')], { ...stuck, timeNs: 50 * S })).toEqual([2, 6, 48, 50])
+  it('holds back even the first turn of a family, but no fault that overlaps another', () => {
+    const holdsBack = (nowNs) => nowNs > 3 * S
+    expect(secondsOf([fault(0, 2), fault(1, 9, WAITS, 'pause')], { holdsBack, timeNs: 50 * S })).toEqual([2, 6])
+    expect(secondsOf([fault(0, 2), fault(1, 4, {}, 'pause')], { holdsBack })).toEqual([2, 4, 6, 8])
   })
 
   it('ends a wait early and hurries, so that every family has a turn', () => {

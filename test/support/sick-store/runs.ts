@@ -24,8 +24,8 @@ import { SickStore } from './store.ts'
 const OPTIONS = { nodes: '3', nemesis: 'kill', pace: 'fixed', time: '3s', rate: '40', recoveryTime: '4s' }
 const CIRCUMSTANCES = { versions: {}, startedAt: '', leftOut: [], replay: '' }
 
-/** `changes` replaces fields of the workload, and `fields` those of the scenario. The rest are options of `ordeal run`. */
-function partsOf(system, name, { killAtMs = 2_000, changes, fields, ...options } = {}) {
+/** `changes` replaces fields of the workload, `fields` those of the scenario, and `laterKill` those of a second kill. The rest are options of `ordeal run`. */
+function partsOf(system, name, { killAtMs = 2_000, laterKill, changes, fields, ...options } = {}) {
   const workload = workloadFor({ ...workloadNamed(name), ...changes }, system)
   const parts = { system, workload, families: [faultFamily('kill')] }
   const scenario = scenarioFromOptions({ ...OPTIONS, ...options }, 1, undefined, undefined, undefined, parts)
@@ -38,7 +38,7 @@ function partsOf(system, name, { killAtMs = 2_000, changes, fields, ...options }
   return {
     ...parts,
     scenario: { ...scenario, ...fields },
-    schedule: scenario.nemeses.map(() => kill),
+    schedule: scenario.nemeses.flatMap(() => (laterKill ? [kill, { ...kill, id: 1, ...laterKill }] : kill)),
     check: (history, facts) => composeWithClosing(chosenCheckers(workload, facts), history, facts, DEFAULT_BUDGET),
   }
 }

@@ -22,6 +22,7 @@ export class SickStore {
   #behaviour
   #onset
   #calls = 0
+  #restarts = 0
   #clients = new Map()
 
   constructor(model, behaviour) {
@@ -30,6 +31,7 @@ export class SickStore {
   }
 
   noteRestart(nowMs) {
+    this.#restarts += 1
     if (this.#behaviour.fromMs === undefined) this.#begin(nowMs)
   }
 
@@ -54,7 +56,7 @@ export class SickStore {
 
   #complete(call) {
     if (call.nowMs >= this.#behaviour.fromMs) this.#begin(call.nowMs)
-    const ask = (hook) => this.#onset && hook?.({ ...call, onset: this.#onset })
+    const ask = (hook) => this.#onset && hook?.({ ...call, onset: this.#onset, restarts: this.#restarts })
     const [isRefused, otherData] = [ask(this.#behaviour.refuses), ask(this.#behaviour.dataFor)]
     const answer = ask(this.#behaviour.answer)
     if (isRefused || otherData || answer) this.fired += 1

@@ -1,0 +1,70 @@
+/** Follows the inputs of the workload `eventually` whose effects are outstanding after a fault. */
+import { WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
+import { effectRulesOf } from '../../core/eventually.ts'
+import type { ClientOp } from '../../core/history/op.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import type { Awaited, Standstill } from './standstill-watch.ts'
+
+/** An input that is sent this soon after a heal may still meet the fault's damage, such as a dead connection in a pool. */
+export const AFTERMATH_NS = 1e9
+
+export class EffectWaits implements Awaited {
+  readonly #work: WorkWatch
+  readonly #mayLose: boolean
+  /** An input that later ones have overtaken gets the time after which the end of a run would call it lost. */
+  readonly #strandedNs: number
+  readonly #stuckNs: number
+  /** The last time at which an input from before the end of the aftermath showed its effect. */
+  #movedNs = 0
+  #outstanding = 0
+  /** The time at which the first input that was sent after the last heal showed its effect. */
+  #workingNs = 0
+  #hasGivenUp = false
+
+  constructor({ settings, recoveryMs }: Scenario) {
+    const { consumers, each, quietMs, watchMs = 0, withinMs = 0 } = effectRulesOf(settings)
+    this.#work = new WorkWatch(consumers)
+    this.#mayLose = each === 'at-most-once'
+    this.#strandedNs = Math.max(quietMs, watchMs, withinMs, recoveryMs ?? 0) * 1e6
+    this.#stuckNs = Math.max(this.#strandedNs, (recoveryMs ?? RECOVERY_MS) * 1e6)
+  }
+
+  note(op: ClientOp, calmNs: number | undefined): void {
+    const work = this.#work
+    const { shown, newestShownNs } = work
+    work.note(op)
+    if (calmNs === undefined || op.type !== 'ok' || op.f !== 'read') return
+    if (newestShownNs < calmNs && work.newestShownNs >= calmNs) this.#workingNs = op.time
+    const { length } = work.unshown(calmNs + AFTERMATH_NS)
+    if (work.shown > shown && length < this.#outstanding) this.#movedNs = op.time
+    this.#outstanding = length
+  }
+
+  isDue(nowNs: number, calmNs: number): boolean {
+    const isOwed = this.#work.newestShownNs < calmNs || (!this.#mayLose && this.#outstanding > 0)
+    // Before the first fault, nothing shows that the application has ever worked.
+    return calmNs > 0 && !this.#hasGivenUp && isOwed && !this.#isOverdue(nowNs, calmNs)
+  }
+
+  /** One input that stays away decides the run, by its loss or by this finding, so no later fault waits for another. */
+  giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
+    const work = this.#work
+    const isStuck = work.newestShownNs < calmNs
+    const inputs = work.unshown(calmNs + AFTERMATH_NS)
+    if (inputs.length === 0 || (this.#mayLose && !isStuck) || !this.#isOverdue(nowNs, calmNs)) return []
+    this.#hasGivenUp = true
+    const lengthNs = nowNs - Math.max(this.#movedNs, calmNs, ...inputs.slice(-1).map(({ sentNs }) => sentNs))
+    if (isStuck)
+      return [
+        { code: 'standstill', what: 'no input had its effect', lengthNs, hasEnded: () => work.newestShownNs >= calmNs },
+      ]
+    const what = `later inputs had their effects, but ${inputs.length === 1 ? '1 accepted input' : `${inputs.length} accepted inputs`} had none`
+    return [{ code: 'stranded-work', what, lengthNs, hasEnded: () => inputs.some(({ isShown }) => isShown) }]
+  }
+
+  #isOverdue(nowNs: number, calmNs: number): boolean {
+    if (this.#work.newestShownNs < calmNs) return nowNs - Math.max(calmNs, this.#movedNs) >= this.#stuckNs
+    return nowNs - Math.max(calmNs, this.#workingNs, this.#movedNs) >= this.#strandedNs
+  }
+}

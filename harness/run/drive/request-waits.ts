@@ -1,0 +1,135 @@
+/** Follows for how long the writes, or the reads, have gone unserved: those of the whole cluster, of each node, and of each queue or topic. */
+import type { Workload } from '../../contracts/workload.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
+import type { ClientOp } from '../../core/history/op.ts'
+import { listed } from '../../core/listed.ts'
+import type { Outage } from '../../core/outages/outage.ts'
+import { HELD_NS, hasSucceeded, IDLE_NS, ON_QUEUE, outageKindOf } from '../../core/outages/requests.ts'
+import { isProbe } from '../../core/probes.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { ANY_NODE, isIdle } from '../closing/recovery-watch.ts'
+import type { Awaited, Standstill } from './standstill-watch.ts'
+
+/** A wait begins with the first request after a success, and ends with the next success. */
+type Wait = {
+  readonly fromNs: number
+  /** The last time at which one of its requests began or ended. */
+  activeNs: number
+  lastError?: string | undefined
+  isGivenUp?: true
+  hasEnded?: true
+}
+type Scope = 'cluster' | 'nodes' | 'queues'
+/** These waits are too many for a system that works. It works again once no more than `spare` of them are left. */
+type Lack = { readonly scope: Scope; readonly waits: readonly (readonly [string, Wait])[]; readonly spare: number }
+
+export type RequestWaitParts = {
+  readonly workload: Workload
+  readonly scenario: Scenario
+  /** Returns how many nodes must serve. They may be fewer than all, because in some systems only the leader serves. */
+  demandOf(of: Outage['of']): number
+  isMember(node: string): boolean
+}
+
+/** A system that keeps stopping and going on holds back a fault for this many recovery times at most. */
+const RECOVERY_TIMES_MAX = 2
+/** At a low rate, this many requests may go to each node before the next one of the same kind. */
+const IDLE_REQUESTS = 10
+
+export class RequestWaits implements Awaited {
+  readonly #of: Outage['of']
+  readonly #parts: RequestWaitParts
+  readonly #recoveryNs: number
+  /** Clients that neither send nor get an answer for this long have stopped asking. */
+  readonly #idleNs: number
+  readonly #rules: { readonly functions: Workload['schema'] }
+  readonly #waits: Record<Scope, Map<string, Wait>> = { cluster: new Map(), nodes: new Map(), queues: new Map() }
+  readonly #askedNodes = new Set<string>()
+  /** The longest wait of each scope that began and ended without a fault. A lock or a slow store makes that long. */
+  readonly #usualNs: Record<Scope, number> = { cluster: 0, nodes: 0, queues: 0 }
+
+  constructor(of: Outage['of'], parts: RequestWaitParts) {
+    this.#of = of
+    this.#parts = parts
+    const { recoveryMs = RECOVERY_MS, deadlineMs, nodes, rate } = parts.scenario
+    this.#recoveryNs = recoveryMs * 1e6
+    this.#idleNs = deadlineMs * 1e6 + Math.max(IDLE_NS, (IDLE_REQUESTS * nodes * 1e9) / rate)
+    this.#rules = { functions: parts.workload.schema }
+  }
+
+  note(op: ClientOp, calmNs: number | undefined): void {
+    if (isProbe(op.process) || outageKindOf(op, this.#rules) !== this.#of) return
+    const { f, key, node = ANY_NODE } = op
+    const isAnswered = hasSucceeded(op)
+    this.#askedNodes.add(node)
+    // An empty poll shows that its node answers, but not that messages flow.
+    this.#note('cluster', ANY_NODE, op, isAnswered && !isIdle(op, this.#parts.workload), calmNs)
+    this.#note('nodes', node, op, isAnswered, calmNs)
+    if (key !== undefined && ON_QUEUE.has(f)) this.#note('queues', key, op, isAnswered, calmNs)
+  }
+
+  isDue(nowNs: number, calmNs: number): boolean {
+    if (nowNs - calmNs >= RECOVERY_TIMES_MAX * this.#recoveryNs) return false
+    const stands = ({ fromNs }: Wait, scope: Scope) =>
+      fromNs < calmNs || nowNs - fromNs >= Math.max(HELD_NS, 2 * this.#usualNs[scope])
+    return this.#lacks(nowNs, stands).length > 0 && this.#overdue(nowNs, calmNs).length === 0
+  }
+
+  giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
+    const overdue = this.#overdue(nowNs, calmNs)
+    for (const { waits } of overdue) for (const [, wait] of waits) wait.isGivenUp = true
+    // If the whole cluster stands still, so do its nodes and queues.
+    return overdue.slice(0, 1).map(({ scope, waits, spare }) => ({
+      code: scope === 'nodes' ? 'degraded' : 'standstill',
+      what: this.#clauseOn(
+        scope,
+        waits.map(([name]) => name),
+      ),
+      lengthNs: nowNs - Math.max(calmNs, ...waits.map(([, { fromNs }]) => fromNs)),
+      lastError: waits.findLast(([, { lastError }]) => lastError)?.[1].lastError,
+      hasEnded: () => waits.filter(([, { hasEnded }]) => !hasEnded).length <= spare,
+    }))
+  }
+
+  #note(scope: Scope, name: string, op: ClientOp, isServed: boolean, calmNs = Infinity): void {
+    const waits = this.#waits[scope]
+    const wait = waits.get(name)
+    if (wait === undefined) {
+      if (!isServed) waits.set(name, { fromNs: op.time, activeNs: op.time })
+    } else if (isServed) {
+      wait.hasEnded = true
+      waits.delete(name)
+      if (wait.fromNs >= calmNs) this.#usualNs[scope] = Math.max(this.#usualNs[scope], op.time - wait.fromNs)
+    } else {
+      wait.activeNs = op.time
+      wait.lastError = op.error?.message ?? wait.lastError
+    }
+  }
+
+  #overdue(nowNs: number, calmNs: number): readonly Lack[] {
+    return this.#lacks(nowNs, ({ fromNs }) => nowNs - Math.max(fromNs, calmNs) >= this.#recoveryNs)
+  }
+
+  /** A wait counts only while clients still ask, since a workload may have finished with a queue, or with a kind of request. */
+  #lacks(nowNs: number, counts: (wait: Wait, scope: Scope) => boolean): readonly Lack[] {
+    const { demandOf, isMember } = this.#parts
+    const demand = demandOf(this.#of)
+    if (demand === 0) return []
+    const isThere = (node: string) => node === ANY_NODE || isMember(node)
+    const isOpen = (wait: Wait) => !wait.isGivenUp && nowNs - wait.activeNs <= this.#idleNs
+    const lackOf = (scope: Scope, spare: number): Lack => {
+      const waits = [...this.#waits[scope]].filter(([, wait]) => isOpen(wait) && counts(wait, scope))
+      return { scope, spare, waits: scope === 'nodes' ? waits.filter(([node]) => isThere(node)) : waits }
+    }
+    const followers = Math.max(0, [...this.#askedNodes].filter(isThere).length - demand)
+    const all = [lackOf('cluster', 0), lackOf('nodes', followers), lackOf('queues', 0)]
+    return all.filter(({ waits, spare }) => waits.length > spare)
+  }
+
+  #clauseOn(scope: Scope, names: readonly string[]): string {
+    const isWrite = this.#of === 'write'
+    if (scope === 'queues') return `no ${isWrite ? 'write to' : 'read from'} ${listed(names)} succeeded`
+    if (scope === 'nodes') return `${listed(names.toSorted())} ${isWrite ? 'took no write' : 'served no read'}`
+    return isWrite ? 'no write took effect' : 'no read returned anything'
+  }
+}

@@ -1,0 +1,115 @@
+/** The store falls sick at its first restart, and the second restart cures it. */
+import { describe, expect, it } from 'vitest'
+import { Data } from '../../../support/sick-store/data.ts'
+import { MODELS } from '../../../support/sick-store/models.ts'
+import { inSimulator } from '../../../support/sick-store/runs.ts'
+
+const ADAPTIVE = { pace: 'adaptive', time: '12s', rate: '30', laterKill: { atNs: 4e9, awaitsRecoveryNs: 1e9 } }
+const untilCured = (isHit) => ({ refuses: (call) => call.restarts === 1 && isHit(call) })
+const secondKillAt = ({ record }) => Math.floor(record.faults[1].phases.applied / 1e9)
+
+describe('a random fault', () => {
+  it.each([
+    ['the whole store', 'list', () => true, 'standstill', /^no write took effect for 4 s/],
+    ['only the reads', 'list', ({ isWrite }) => !isWrite, 'standstill', /^no read returned anything for 4 s/],
+    [
+      'one node of three',
+      'list',
+      ({ node }) => node === 'n2',
+      'degraded',
+      /^n2 (took no write|served no read) for 4 s/,
+    ],
+    ['the writes of one node', 'list', (call) => call.node === 'n2' && call.isWrite, 'degraded', /^n2 took no write/],
+  ])('waits for %s, and the run says which fault cured it', (_, workload, isHit, code, what) => {
+    const outcome = inSimulator(workload, untilCured(isHit), ADAPTIVE)
+    expect(outcome).toMatchObject({ verdict: 'unknown', codes: [code] })
+    expect(outcome.doubts[0].sentence).toMatch(what)
+    expect(outcome.doubts[0].sentence).toMatch(/only after ordeal had injected the fault 'kill' on n\d at 7\.\d s$/)
+  })
+
+  it('waits for consumers that get nothing', () => {
+    const dataFor = ({ f, restarts }) => restarts === 1 && f === 'consume' && new Data()
+    expect(inSimulator('queue', { dataFor }, ADAPTIVE).codes).toEqual(['standstill'])
+  })
+
+  it('waits for a store that hangs only a moment after the heal', () => {
+    const isHit = ({ nowMs, onset }) => nowMs > onset.nowMs + 500
+    expect(inSimulator('list', untilCured(isHit), ADAPTIVE).codes).toEqual(['standstill'])
+  })
+
+  it('follows a node that recovers slowly by itself, and the run is valid', () => {
+    const isHit = ({ node, nowMs, onset }) => node === 'n2' && nowMs < onset.nowMs + 3_500
+    const outcome = inSimulator('list', untilCured(isHit), ADAPTIVE)
+    expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 7])
+  })
+
+  it('does not wait for followers that always refuse', () => {
+    const outcome = inSimulator('list', { fromMs: 0, refuses: ({ node }) => node !== 'n1' }, ADAPTIVE)
+    expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 4])
+  })
+
+  it('leaves a node that no fault cures to the closing phase', () => {
+    const { doubts } = inSimulator('list', { refuses: ({ node }) => node === 'n2' }, ADAPTIVE)
+    expect(doubts).toMatchObject([{ code: 'degraded', sentence: expect.stringContaining('after the last fault') }])
+  })
+})
+
+describe('an application with late effects', () => {
+  /** The inputs that come in the first `withinMs` after the first restart have no effect until the second, or for `delayMs`. */
+  function run({ withinMs, delayMs = Infinity }, each = 'exactly-once') {
+    const held = new Set()
+    function answer(call) {
+      const sinceMs = call.nowMs - call.onset.nowMs
+      if (call.f === 'add' && sinceMs < withinMs) held.add(call.value)
+      if (call.f !== 'read' || call.restarts > 1 || sinceMs > delayMs) return undefined
+      return { value: MODELS.eventually.read(call).filter((input) => !held.has(input)) }
+    }
+    return inSimulator('eventually', { answer }, { ...ADAPTIVE, fields: { settings: { quiet: '1s', each } } })
+  }
+
+  it.each([
+    ['strands some inputs', { withinMs: 500 }, ['stranded-work']],
+    ['stops', { withinMs: Infinity }, ['standstill']],
+    ['retries by itself', { withinMs: 500, delayMs: 3_000 }, []],
+  ])('that %s passes only without help', (_, behaviour, codes) => {
+    expect(run(behaviour).codes).toEqual(codes)
+  })
+
+  it('owes no effect if it promises each at most once', () => {
+    const outcome = run({ withinMs: 500 }, 'at-most-once')
+    expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 4])
+  })
+})
+
+describe('a fault at a fixed time', () => {
+  const killingAt = (seconds, behaviour, more) =>
+    inSimulator('list', behaviour, { time: '9s', rate: '30', laterKill: { atNs: seconds * 1e9 }, ...more })
+
+  it.each([
+    [5, []],
+    [7, ['standstill']],
+  ])('keeps its time of %i s, and finds %j', (seconds, codes) => {
+    const outcome = killingAt(seconds, untilCured(Boolean))
+    expect([secondKillAt(outcome), outcome.codes]).toEqual([seconds, codes])
+  })
+
+  it('hides no standstill that outlasts the recovery time across several faults', () => {
+    const { doubts } = killingAt(4, { refuses: ({ nowMs }) => nowMs < 7_500 })
+    expect(doubts).toMatchObject([{ code: 'standstill', sentence: expect.stringContaining('a connected majority') }])
+    expect(killingAt(4, { refuses: ({ nowMs }) => nowMs < 6_000 }).verdict).toBe('valid')
+  })
+})
+
+describe('a node that refuses at first and joins later', () => {
+  const joining = (untilMs) => ({
+    fromMs: 0,
+    refuses: ({ node, nowMs }) => node === 'n3' && (nowMs < 3_500 || nowMs > untilMs),
+  })
+
+  it.each([
+    [8_000, ['degraded']],
+    [Infinity, []],
+  ])('and serves until %d ms leaves the findings %j', (untilMs, codes) => {
+    expect(inSimulator('list', joining(untilMs), { time: '9s' }).codes).toEqual(codes)
+  })
+})
