@@ -144,7 +144,7 @@ function searchOfFinding(record: Judged, history: History): LineSearch | undefin
   const restart = about === 'needed-restart' ? liveness?.steps[0] : undefined
   if (restart !== undefined) return { about, sign: 'outage', suspects: [restart.node], fromNs, toNs: restart.timeNs }
   const sign = about === 'replica-behind' ? 'lagging' : 'outage'
-  return { about, sign, suspects, key: finding.key, fromNs, toNs: Infinity }
+  return { about, sign, suspects, key: finding.key, ...(finding.period ?? { fromNs, toNs: Infinity }) }
 }
 
 /** A finding names its own nodes first, as in 'n1 and n2 still differed from n3'. A wrong guess only changes the order of the lines. */

@@ -1,6 +1,6 @@
 /** Knows, while the test runs, which inputs have had their results. The steps wait on it, but the verdict comes from the history. */
 
-export type Input = {
+export type SentInput = {
   readonly id: number
   readonly partition: number
   readonly sentMs: number
@@ -20,9 +20,9 @@ const RECENT_MS = 10_000
 
 /** Ids rise with time, so they also mark moments. */
 export class Ledger {
-  readonly inputs: Map<number, Input> = new Map()
+  readonly inputs: Map<number, SentInput> = new Map()
   /** The inputs that are owed a result, because they were accepted or have another one. */
-  readonly missing: Set<Input> = new Set()
+  readonly missing: Set<SentInput> = new Set()
   /** The id in each result, as last read. */
   shown: readonly number[] = []
   newestId = 0
@@ -37,7 +37,7 @@ export class Ledger {
   readonly #partitions = new Map<number, { handledId: number; movedMs: number }>()
   #recentMs: number[] = []
 
-  noteSent(id: number, partition: number): Input {
+  noteSent(id: number, partition: number): SentInput {
     const input = { id, partition, sentMs: performance.now(), isAccepted: false, results: 0 }
     this.inputs.set(id, input)
     this.firstSentMs = Math.min(this.firstSentMs, input.sentMs)
@@ -46,7 +46,7 @@ export class Ledger {
     return input
   }
 
-  noteAccepted(input: Input): void {
+  noteAccepted(input: SentInput): void {
     input.isAccepted = true
     if (input.results === 0) this.missing.add(input)
   }
@@ -100,7 +100,7 @@ export class Ledger {
     return input?.results === 0 && input.missingSince === undefined
   }
 
-  missingBetween(afterId: number, lastId = Infinity): readonly Input[] {
+  missingBetween(afterId: number, lastId = Infinity): readonly SentInput[] {
     return [...this.missing].filter(({ id }) => id > afterId && id <= lastId)
   }
 
@@ -110,11 +110,11 @@ export class Ledger {
     for (const input of this.inputs.values()) if (input.results > this.usualResults) input.twiceSince ??= step
   }
 
-  #isPassed({ id, partition }: Input): boolean {
+  #isPassed({ id, partition }: SentInput): boolean {
     return id <= (this.#partitions.get(partition)?.handledId ?? 0)
   }
 
-  #noteResult(input: Input, nowMs: number): void {
+  #noteResult(input: SentInput, nowMs: number): void {
     this.changedMs = nowMs
     if (input.results > 0) return
     const { handledId = 0 } = this.#partitions.get(input.partition) ?? {}

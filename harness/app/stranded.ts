@@ -4,12 +4,12 @@
  */
 import { until, type Wait } from '../contracts/until.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
-import { Calm } from '../core/faults/calm.ts'
+import { Calm } from '../core/history/calm.ts'
 import type { Op } from '../core/history/op.ts'
 import type { InputEvent, TriedStep } from '../core/results/service.ts'
 import { AFTERMATH_NS } from '../run/drive/effect-waits.ts'
 import type { Feed } from './feed.ts'
-import type { Input } from './ledger.ts'
+import type { SentInput } from './ledger.ts'
 import type { Trails } from './trails.ts'
 
 export const RESTARTED = 'restarted the service'
@@ -40,7 +40,7 @@ type Stranded = { readonly step: number; readonly waitedMs: number; cure: string
 export class StrandedWork {
   readonly #app: WorkingApp
   readonly #calm = new Calm()
-  readonly #stranded = new Map<Input, Stranded>()
+  readonly #stranded = new Map<SentInput, Stranded>()
   /** The present or the last period without a fault. */
   #calmMs = { from: 0, to: Infinity }
 
@@ -74,7 +74,8 @@ export class StrandedWork {
   async noteCure(cure: string): Promise<void> {
     for (const feed of this.#app.feeds) {
       const { missing } = feed.ledger
-      const isSuspect = (input: Input) => this.#stranded.has(input) || this.#waitedMs(input) >= this.#patienceMs(input)
+      const isSuspect = (input: SentInput) =>
+        this.#stranded.has(input) || this.#waitedMs(input) >= this.#patienceMs(input)
       // Only a fresh read can show that a result is still missing now.
       if (!missing.values().some(isSuspect) || !(await feed.readAgain())) continue
       for (const input of missing) {
@@ -106,38 +107,38 @@ export class StrandedWork {
   }
 
   /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
-  #awaitedIn({ ledger, rate }: Feed): readonly Input[] {
+  #awaitedIn({ ledger, rate }: Feed): readonly SentInput[] {
     const lastMs = this.#calmMs.from + AFTERMATH_NS / 1e6
-    const isOfFault = ({ sentMs, missingSince }: Input) => missingSince !== undefined || sentMs <= lastMs
-    const mayCome = (input: Input) =>
+    const isOfFault = ({ sentMs, missingSince }: SentInput) => missingSince !== undefined || sentMs <= lastMs
+    const mayCome = (input: SentInput) =>
       input.passedMs === undefined ? rate > 0 : this.#isHeld(input) || this.#mayBeInOutbox(input)
     return [...ledger.missing].filter((input) => isOfFault(input) && mayCome(input))
   }
 
   /** Ordeal sees no delivery to a consumer in the test's own process, so that one may hold any input. */
-  #isHeld({ id }: Input): boolean {
+  #isHeld({ id }: SentInput): boolean {
     if (this.#app.instances.length === 0) return true
     const last = this.#app.trails.of(id).findLast(({ what }) => what === 'delivered' || RELEASES.includes(what))
     return last?.what === 'delivered' && !this.#app.isAutoAcking
   }
 
   /** A service that is still working its way towards an input is only slow. */
-  #isOverdue({ ledger }: Feed, input: Input): boolean {
+  #isOverdue({ ledger }: Feed, input: SentInput): boolean {
     const { passedMs } = input
     const isOutOfReach = passedMs !== undefined || this.#endMs - ledger.movedMs(input.id) >= this.#app.recoveryMs
     return isOutOfReach && this.#waitedMs(input) >= this.#patienceMs(input)
   }
 
-  #patienceMs(input: Input): number {
+  #patienceMs(input: SentInput): number {
     return this.#mayBeInOutbox(input) ? this.#app.outboxPatienceMs : this.#app.recoveryMs
   }
 
-  #mayBeInOutbox(input: Input): boolean {
+  #mayBeInOutbox(input: SentInput): boolean {
     return input.passedMs !== undefined && !this.#isHeld(input) && this.#app.mayHaveOutbox
   }
 
   /** An outbox's time begins only when the service shows that it works again. */
-  #waitedMs(input: Input): number {
+  #waitedMs(input: SentInput): number {
     const passedMs = this.#mayBeInOutbox(input) ? input.passedMs : undefined
     return this.#endMs - Math.max(this.#calmMs.from, passedMs ?? input.sentMs)
   }

@@ -147,11 +147,8 @@ async function runOnce(given: PreparedRun, out: string, progress: RunProgress): 
   // 4. Make the record.
   const versions = { ...findings.versions, ...(cluster && sharingOf(progress)) }
   const added = { ...testOf(progress), versions, ...progress.timings() }
-  const record = makeRecord(
-    withOverload(withWarnings({ ...findings, ...added }, knownBugs), overload, history),
-    history,
-  )
-  return withQuotedLogs({ record, history, directory })
+  const warned = withWarnings({ ...findings, ...added }, knownBugs)
+  return withQuotedLogs({ record: makeRecord(withOverload(warned, overload, history), history), history, directory })
 }
 
 function withWarnings(findings: Findings, ofKnownBugs: readonly string[]): Findings {

@@ -7,14 +7,12 @@ import { isUsersFamily } from '../../nemesis/index.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import type { ReadBack } from '../core/configuration.ts'
-import type { Doubt } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
-import type { Conditions } from '../core/outages/outage.ts'
 import { assertionRows } from '../core/results/assertion.ts'
 import { idleCutWarnings } from '../core/results/idle-cuts.ts'
 import { LEADERS_KEPT, type RunCircumstances, type RunRecord } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
-import { type CheckResult, type FailedAssertion, undecided } from '../core/verdict.ts'
+import type { CheckResult, FailedAssertion } from '../core/verdict.ts'
 import { observedFacts } from '../observers/index.ts'
 import type { Observed } from '../observers/run-observer.ts'
 import type { EarlyEnd } from './drive/early-end.ts'
@@ -24,7 +22,7 @@ import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
 import { withNamedDamage } from './judge/missed-writes.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
-import { STANDSTILLS, standstillUnderFaults } from './judge/standstills.ts'
+import { type SeenStandstills, standstillResults } from './judge/standstills.ts'
 import { faultSummaries } from './judge/summary.ts'
 import { untestedSettings } from './judge/untested-settings.ts'
 import type { ServerFindings } from './servers/server-findings.ts'
@@ -42,10 +40,7 @@ export type SeenLive = Known &
       | { result(): CheckResult; readonly assertions?: ReadonlyMap<FailedAssertion, unknown> }
       | undefined
     readonly early?: EarlyEnd
-    /** What stood still between two faults, and went on only after a later one. */
-    readonly standstills?: readonly (Doubt | undefined)[]
-    /** When a connected majority ran, if the record does not keep that. */
-    readonly conditions?: Conditions | undefined
+    readonly standstills?: SeenStandstills
     readonly closingResults?: readonly CheckResult[]
     readonly servers?: ServerFindings | undefined
     readonly readBack?: ReadBack | undefined
@@ -103,16 +98,6 @@ function impossibleIn({ scenario }: Subject, { families }: SeenLive): readonly s
   return [...requested].filter((name) => !families.some(({ type }) => type === name))
 }
 
-function standstillResults(subject: Subject, history: History, seen: SeenLive): readonly CheckResult[] {
-  const { standstills = [], conditions = seen.circumstances.conditions } = seen
-  // A store may fail over although this run knows no leader.
-  const { failsOver } = leaderFactsOf(subject, true)
-  const isFound = standstills.some((doubt) => doubt?.code === 'standstill')
-  const outage = isFound ? undefined : standstillUnderFaults(subject.scenario, history, conditions, failsOver)
-  const doubts = [...standstills, outage].filter((doubt) => doubt !== undefined)
-  return doubts.length === 0 ? [] : [undecided(STANDSTILLS, ...doubts)]
-}
-
 /** Adds what no checker can find in the history. A stored run has all this in its record. */
 function conclude(subject: Subject, history: History, seen: SeenLive, checked: readonly CheckResult[]) {
   const { scenario } = subject
@@ -129,7 +114,7 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
     ...observed.flatMap(({ causes = [] }) => causes),
     ...checked,
     ...(seen.servers?.results ?? []),
-    ...standstillResults(subject, history, seen),
+    ...standstillResults(subject, history, seen.standstills),
     ...(seen.closingResults ?? []),
     // A run that was stopped at a violation is not blamed for having tested too little.
     ...(isStopped ? [] : (early?.results(doubts) ?? doubts)),

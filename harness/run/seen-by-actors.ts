@@ -24,7 +24,7 @@ export function seenByActors(
   const notChecked = [...(plans?.sweep?.notChecked ?? []), ...atEnd]
   return {
     closingResults,
-    standstills: [actors.standstills.doubt],
+    standstills: { doubts: [actors.standstills.doubt], conditions, recoveryMs: actors.closing.recoveryNs / 1e6 },
     ...(closing.warning && { warnings: [closing.warning] }),
     families: parts.families,
     plans: parts.plans,

@@ -176,7 +176,8 @@ class Adaptive implements Generator {
     // Too little of the run is left after a slow recovery, so the spare faults of the overtime take over, at their full length.
     if (overtime !== undefined && neededNs > 0 && heldNs > timeNs - neededNs * FASTEST && nowNs < timeNs)
       return undefined
-    const latestNs = Math.min(Math.max(plannedNs, heldNs) + waitNs, lastChanceNs)
+    // A system that has recovered late still gets its rest, and the time to report a leader.
+    const latestNs = Math.min(Math.max(plannedNs, recoveredNs === undefined ? 0 : heldNs) + waitNs, lastChanceNs)
     const wantedNs = f === 'apply' ? this.#afterRecovery(planned, gapNs, nowNs) : this.#afterFailover(planned, nowNs)
     if (wantedNs === undefined && nowNs < Math.max(plannedNs, latestNs)) return undefined
     return Math.max(plannedNs, Math.min(wantedNs ?? nowNs, latestNs))

@@ -1,5 +1,5 @@
 /** Says when a finding showed. If nothing says when, it may have been at any time. */
-import type { Doubt } from '../../harness/core/doubts/doubt.ts'
+import { type Doubt, doubtsOf } from '../../harness/core/doubts/doubt.ts'
 import { HELD_NS } from '../../harness/core/outages/requests.ts'
 import { rivalClaims } from '../../harness/core/raft/terms.ts'
 import type { CopyChange } from '../../harness/core/results/inside-record.ts'
@@ -46,6 +46,8 @@ export function periodOfDoubt(
   const exit = code === 'unexpected-exit' ? exits?.find(({ excuse }) => excuse === undefined) : undefined
   const { timeNs, node = '' } = exit ?? crashes?.found.find((crash) => crash.name === name)?.first ?? {}
   if (timeNs !== undefined) return { fromNs: timeNs, toNs: timeNs, nodes: [node] }
+  const { period } = doubtsOf(record).find((doubt) => doubt.code === code) ?? {}
+  if (period !== undefined) return period
   const unended = (service?.outages ?? [])
     .filter(({ mostNs }) => mostNs === undefined)
     .sort((a, b) => a.fromNs - b.fromNs)

@@ -27,6 +27,8 @@ export type Doubt = {
   readonly mayBe?: string
   /** The queue or the partition that the doubt is about, as the servers' logs name it. */
   readonly key?: string
+  /** The time for which the system stood still, if it went on later. */
+  readonly period?: { readonly fromNs: number; readonly toNs: number }
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
   /** The last lines that a server logged, if they explain the doubt. */

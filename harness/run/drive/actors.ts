@@ -79,12 +79,12 @@ export function createActors(
   drawn: Schedule,
   append: (op: Op) => void,
 ): Actors {
-  const { scenario, workload, families, runtime } = parts
+  const { scenario, families, runtime } = parts
   const host = new LaterHost(nodes)
   const isMember = (node: string) => conditions.members.includes(node)
   const standstills = standstillWatchOf(parts, { demandOf: (of) => closing.demandOf(of), isMember })
-  const { holdsBack } = standstills
-  const { schedule, waits, plans, startPlans, plannedEndNs, overtime } = faultsOf({ ...parts, holdsBack }, drawn, host)
+  const faults = faultsOf({ ...parts, holdsBack: standstills.holdsBack }, drawn, host)
+  const { schedule, plans, startPlans, overtime } = faults
   const servers = new ServerWatch(parts, nodes, runtime.kind !== 'sim')
   const nemesis = new Nemesis(schedule, families, nodes, resolveTargets(scenario, nodes, families, parts.system), {
     plans,
@@ -93,30 +93,20 @@ export function createActors(
     turn: () => closing.epilogue?.task,
   })
   if (plans !== undefined) plans.faults.scheduled = () => nemesis.holders()
-  const doing = () => (plans?.search ?? plans?.sweep ?? parts.serviceSteps)?.doing
-  const awaited = workload.awaited?.bind(workload) ?? (() => undefined)
-  const progress = new Progress(
-    plannedEndNs,
-    nemesis,
-    doing,
-    awaited,
-    overtime,
-    (timeNs) => standstills.awaitedAt(timeNs) ?? closing.awaited,
-  )
+  const recovering = (timeNs: number) => standstills.awaitedAt(timeNs) ?? closing.awaited
+  const progress = progressOf(parts, faults, nemesis, recovering)
   const leaders = new LeaderLog()
   const called = nodesWithClients(nodes, scenario.roles)
   let [changes, changedNs] = [0, -Infinity]
-  const faultChanges = () => changes
-  const live = { holdsBack, plans, overtime, nemesis, leaders, waits, faultChanges, lastFaultNs: () => changedNs }
+  const seenFaults = { faultChanges: () => changes, lastFaultNs: () => changedNs }
   const closing: ClosingPhase = new ClosingPhase(parts, called, {
-    keptClients: parts.keptClients,
-    leaders: parts.leaders,
+    ...parts,
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
     isMember,
     hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),
   })
-  const program = runProgram(parts, schedule, called, { ...live, closing })
+  const program = runProgram(parts, schedule, called, { ...faults, ...seenFaults, nemesis, leaders, closing })
   const { conditions, prober } = outageActors(parts, nodes, called)
   const conductor = new Conductor({ ...program, prober })
   const early = new EarlyEnd(parts, () => conductor.endPhase('main'))
@@ -135,26 +125,24 @@ export function createActors(
     if (plans !== undefined) host.driver = ofDriver
     startPlans()
   }
-  return {
-    conductor,
-    nemesis,
-    plans,
-    leaders,
-    conditions,
-    servers,
-    progress,
-    early,
-    overtime,
-    closing,
-    standstills,
-    record,
-    begin,
-  }
+  const watches = { leaders, conditions, servers, progress, early, standstills }
+  return { ...watches, conductor, nemesis, plans, overtime, closing, record, begin }
+}
+
+function progressOf(
+  { workload, serviceSteps }: ActorParts & OnServers,
+  { plans, plannedEndNs, overtime }: ReturnType<typeof faultsOf>,
+  nemesis: Nemesis,
+  recovering: (timeNs: number) => string | undefined,
+): Progress {
+  const doing = () => (plans?.search ?? plans?.sweep ?? serviceSteps)?.doing
+  const awaited = workload.awaited?.bind(workload) ?? (() => undefined)
+  return new Progress(plannedEndNs, nemesis, doing, awaited, overtime, recovering)
 }
 
 /** Divides the run's faults between the schedule of the nemesis and the runner of plans. */
 function faultsOf(parts: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBack'>, drawn: Schedule, host: Host) {
-  const { scenario, families, runtime } = parts
+  const { scenario, families, runtime, holdsBack } = parts
   const { plans: given = [], triggers = [] } = parts.plans ?? {}
   // Random faults that wait for recovery must not share a schedule with replayed faults, whose fixed times they would delay.
   const waits = scenario.pace === 'adaptive' && drawn.length > 0
@@ -167,7 +155,7 @@ function faultsOf(parts: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBa
   const drawFor: DrawFor = (other) => scheduleOf({ ...parts, scenario: other, schedule: undefined })
   const overtime = waits ? new Overtime(scenario, schedule, drawFor, plannedEndNs) : undefined
   const startPlans = () => plans?.start(bodies, triggers)
-  return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime }
+  return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime, holdsBack }
 }
 
 function standstillWatchOf(

@@ -1,4 +1,5 @@
 /** Follows for how long the writes, or the reads, have gone unserved: those of the whole cluster, of each node, and of each queue or topic. */
+import type { DeliveryProgress } from '../../contracts/progress.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { ClientOp } from '../../core/history/op.ts'
@@ -33,17 +34,18 @@ export type RequestWaitParts = {
 
 /** A system that keeps stopping and going on holds back a fault for this many recovery times at most. */
 const RECOVERY_TIMES_MAX = 2
-/** At a low rate, this many requests may go to each node before the next one of the same kind. */
-const IDLE_REQUESTS = 10
+/** Rare requests may pause for this many of their usual intervals, but for no more than this share of the recovery time. */
+const IDLE = { intervals: 10, share: 0.25 }
 
 export class RequestWaits implements Awaited {
   readonly #of: Outage['of']
   readonly #parts: RequestWaitParts
   readonly #recoveryNs: number
-  /** Clients that neither send nor get an answer for this long have stopped asking. */
-  readonly #idleNs: number
   readonly #rules: { readonly functions: Workload['schema'] }
   readonly #waits: Record<Scope, Map<string, Wait>> = { cluster: new Map(), nodes: new Map(), queues: new Map() }
+  readonly #receives: DeliveryProgress['receives']
+  #hasWorked = false
+  #requests = 0
   readonly #askedNodes = new Set<string>()
   /** The longest wait of each scope that began and ended without a fault. A lock or a slow store makes that long. */
   readonly #usualNs: Record<Scope, number> = { cluster: 0, nodes: 0, queues: 0 }
@@ -51,10 +53,10 @@ export class RequestWaits implements Awaited {
   constructor(of: Outage['of'], parts: RequestWaitParts) {
     this.#of = of
     this.#parts = parts
-    const { recoveryMs = RECOVERY_MS, deadlineMs, nodes, rate } = parts.scenario
-    this.#recoveryNs = recoveryMs * 1e6
-    this.#idleNs = deadlineMs * 1e6 + Math.max(IDLE_NS, (IDLE_REQUESTS * nodes * 1e9) / rate)
+    this.#recoveryNs = (parts.scenario.recoveryMs ?? RECOVERY_MS) * 1e6
     this.#rules = { functions: parts.workload.schema }
+    const progress = parts.workload.closing?.progress?.(parts.scenario.settings)
+    this.#receives = progress !== undefined && 'receives' in progress ? progress.receives : {}
   }
 
   note(op: ClientOp, calmNs: number | undefined): void {
@@ -62,8 +64,11 @@ export class RequestWaits implements Awaited {
     const { f, key, node = ANY_NODE } = op
     const isAnswered = hasSucceeded(op)
     this.#askedNodes.add(node)
-    // An empty poll shows that its node answers, but not that messages flow.
-    this.#note('cluster', ANY_NODE, op, isAnswered && !isIdle(op, this.#parts.workload), calmNs)
+    if (op.type === 'invoke') this.#requests += 1
+    // An empty poll shows that its node answers, but not that messages flow. They need to do so only if they once did.
+    const isEmpty = op.type === 'ok' && (isIdle(op, this.#parts.workload) || this.#receives[f]?.(op.value) === false)
+    this.#hasWorked ||= isAnswered && !isEmpty
+    this.#note('cluster', ANY_NODE, op, isAnswered && !(isEmpty && this.#hasWorked), calmNs)
     this.#note('nodes', node, op, isAnswered, calmNs)
     if (key !== undefined && ON_QUEUE.has(f)) this.#note('queues', key, op, isAnswered, calmNs)
   }
@@ -112,11 +117,13 @@ export class RequestWaits implements Awaited {
 
   /** A wait counts only while clients still ask, since a workload may have finished with a queue, or with a kind of request. */
   #lacks(nowNs: number, counts: (wait: Wait, scope: Scope) => boolean): readonly Lack[] {
-    const { demandOf, isMember } = this.#parts
+    const { demandOf, isMember, scenario } = this.#parts
     const demand = demandOf(this.#of)
     if (demand === 0) return []
     const isThere = (node: string) => node === ANY_NODE || isMember(node)
-    const isOpen = (wait: Wait) => !wait.isGivenUp && nowNs - wait.activeNs <= this.#idleNs
+    const intervalNs = (nowNs * this.#askedNodes.size) / this.#requests
+    const pauseNs = Math.max(IDLE_NS, Math.min(IDLE.intervals * intervalNs, IDLE.share * this.#recoveryNs))
+    const isOpen = (wait: Wait) => !wait.isGivenUp && nowNs - wait.activeNs <= scenario.deadlineMs * 1e6 + pauseNs
     const lackOf = (scope: Scope, spare: number): Lack => {
       const waits = [...this.#waits[scope]].filter(([, wait]) => isOpen(wait) && counts(wait, scope))
       return { scope, spare, waits: scope === 'nodes' ? waits.filter(([node]) => isThere(node)) : waits }

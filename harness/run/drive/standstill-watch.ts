@@ -8,10 +8,9 @@
  *                    |<----- recovery time ------>|
  */
 import { because, type Doubt, type DoubtCode } from '../../core/doubts/doubt.ts'
-import { Calm } from '../../core/faults/calm.ts'
+import { Calm } from '../../core/history/calm.ts'
 import { type ClientOp, type FaultOp, isClientOp, isPhaseOp, type Op } from '../../core/history/op.ts'
-import { listed } from '../../core/listed.ts'
-import { plainFault } from '../../core/plain-words.ts'
+import { faultText, timeText } from '../../core/outages/standstill.ts'
 
 export type Standstill = {
   readonly code: DoubtCode
@@ -96,15 +95,7 @@ export class StandstillWatch {
     const span = `for ${Math.floor(lengthNs / 1e9)} s until ${timeText(atNs)}`
     const cure = this.#cure === undefined ? '' : `, and that ended only after ordeal had injected ${this.#cure}`
     const sentence = `${what} ${span}, with no fault in force${cure}`
-    return { ...because(code, sentence), ...(lastError && { lastError }) }
+    const period = { fromNs: atNs - lengthNs, toNs: atNs - 1 }
+    return { ...because(code, sentence), period, ...(lastError && { lastError }) }
   }
-}
-
-/** Names a fault, as in "the fault 'kill' on n1 at 71.3 s". */
-export function faultText(type: string, nodes: readonly string[], timeNs: number): string {
-  return `the fault '${plainFault(type)}'${nodes.length === 0 ? '' : ` on ${listed(nodes)}`} at ${timeText(timeNs)}`
-}
-
-export function timeText(timeNs: number): string {
-  return `${(timeNs / 1e9).toFixed(1)} s`
 }

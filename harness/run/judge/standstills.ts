@@ -1,33 +1,56 @@
 /** Faults that overlap, and those at the user's times, wait for nothing. Under them, an outage may last for the recovery time. */
-import { RECOVERY_MS } from '../../core/defaults.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { type History, nemesisOps } from '../../core/history/history.ts'
 import { isFaultChange, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
 import { findOutages } from '../../core/outages/find-outages.ts'
 import { boundsText, type Conditions, majorityText, type Outage, requestText } from '../../core/outages/outage.ts'
 import { showsOutages } from '../../core/outages/requests.ts'
-import type { Scenario } from '../../core/scenario.ts'
-import { faultText, timeText } from '../drive/standstill-watch.ts'
+import { faultText, timeText } from '../../core/outages/standstill.ts'
+import { type CheckResult, undecided } from '../../core/verdict.ts'
+import type { Subject } from '../subject.ts'
+import { leaderFactsOf } from './election-of.ts'
 
 /** The checker name under which a run reports what did not recover by itself between its faults. */
 export const STANDSTILLS = 'progress'
+
+export type SeenStandstills = {
+  /** What stood still between two faults, and went on only after a later one. */
+  readonly doubts: readonly (Doubt | undefined)[]
+  /** When the cluster had to serve. Without this, no outage counts. */
+  readonly conditions: Conditions | undefined
+  readonly recoveryMs: number
+}
+
+export function standstillResults(
+  subject: Subject,
+  history: History,
+  seen: SeenStandstills | undefined,
+): readonly CheckResult[] {
+  if (seen === undefined) return []
+  const isFound = seen.doubts.some((doubt) => doubt?.code === 'standstill')
+  const doubts = [...seen.doubts, isFound ? undefined : longOutage(subject, history, seen)].filter(
+    (doubt) => doubt !== undefined,
+  )
+  return doubts.length === 0 ? [] : [undecided(STANDSTILLS, ...doubts)]
+}
 
 /**
  * Returns a doubt if the cluster served nothing for longer than the recovery time while a connected majority ran. An outage that never
  * ended is left to the closing phase, and a user who gives `--max-outage` has chosen another limit.
  */
-export function standstillUnderFaults(
-  { recoveryMs = RECOVERY_MS, maxOutageMs }: Scenario,
+function longOutage(
+  subject: Subject,
   history: History,
-  conditions: Conditions | undefined,
-  failsOver: boolean,
+  { conditions, recoveryMs }: SeenStandstills,
 ): Doubt | undefined {
   const ops = [...nemesisOps(history)]
   const endNs = ops.find((op) => isPhaseOp(op) && op.value.phase === 'recovery')?.time ?? 0
   const isMeasured = conditions !== undefined && showsOutages(history.columns.functions)
-  if (!isMeasured || maxOutageMs !== undefined || endNs <= recoveryMs * 1e6) return undefined
+  if (!isMeasured || subject.scenario.maxOutageMs !== undefined || endNs <= recoveryMs * 1e6) return undefined
+  // A store may fail over although this run knows no leader.
+  const { failsOver } = leaderFactsOf(subject, true)
   const majorities = [
-    ...duties(conditions, failsOver).filter(({ timeNs }) => timeNs < endNs),
+    ...duties(conditions, failsOver, subject.scenario.nodes).filter(({ timeNs }) => timeNs < endNs),
     { timeNs: endNs, nodes: [] },
   ]
   const outage = findOutages(history, { ...conditions, majorities }, conditions.startingUntilNs).find(
@@ -42,13 +65,12 @@ export function standstillUnderFaults(
       : ''
   const standstill = `from ${timeText(fromNs)}, no ${requestText(outage)} succeeded for ${boundsText(outage)}`
   const majority = `${majorityText(conditions, outage)} for ${Math.floor(majorityNs / 1e9)} s of that`
-  return because('standstill', `${standstill}, although ${majority}${change}`)
+  return { ...because('standstill', `${standstill}, although ${majority}${change}`), period: { fromNs, toNs } }
 }
 
 /** Where no node takes over, the cluster needs to serve only while it is whole. */
-function duties({ majorities }: Conditions, failsOver: boolean): Conditions['majorities'] {
-  const all = majorities[0]?.nodes.length ?? 0
-  return failsOver ? majorities : majorities.map((each) => (each.nodes.length < all ? { ...each, nodes: [] } : each))
+function duties({ majorities }: Conditions, failsOver: boolean, nodes: number): Conditions['majorities'] {
+  return failsOver ? majorities : majorities.map((each) => (each.nodes.length < nodes ? { ...each, nodes: [] } : each))
 }
 
 /** A queue may live on a node that is away, so only the whole cluster counts. */

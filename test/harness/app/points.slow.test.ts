@@ -44,14 +44,14 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
     expect(points.map(({ outcome }) => outcome)).toEqual(['reached', 'reached', 'reached'])
   })
 
-  it('gets a warning if it handles stranded inputs only after its connections were cut', async ({ expect }) => {
-    const { verdict, warnings } = await tested(underApp, 'never-settles', 'refuse-outputs+kill-brokers')
-    expect({ verdict, warnings }).toEqual({
-      verdict: 'valid',
-      warnings: [
-        expect.stringMatching(/^The step refuse-outputs stranded work: .* \d+ inputs had their results only after/),
-      ],
-    })
+  it.for([
+    ['--app', underApp],
+    ['cluster()', underCluster],
+  ])('does not pass under %s if only a later fault frees its stranded inputs', async ([, entry], { expect }) => {
+    const options = { recoveryTime: '8s' }
+    const { verdict, doubts } = await tested(entry, 'never-settles', 'refuse-outputs+kill-brokers', options)
+    expect([verdict, doubts[0].code]).toEqual(['unknown', 'stranded-work'])
+    expect(doubts[0].sentence).toMatch(/^after the step refuse-outputs, \d+ inputs had no result .* only after ordeal/)
   })
 
   it.for([

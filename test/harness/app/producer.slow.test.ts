@@ -142,10 +142,9 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
     expect(text).toContain('restarted its instances, sent further messages, and waited up to 1s more')
   })
 
-  it('is valid under cluster() if its outbox sends an event again only after a restart', async ({ expect }) => {
-    const { text, record } = await underCluster('republishes', 'kill-before-commit')
-    expect(text).toBe('valid')
-    expect(record.notChecked.join()).toContain('did not compare the rows of your application with its events')
+  it('does not pass under cluster() if its outbox sends an event again only after a restart', async ({ expect }) => {
+    const { text } = await underCluster('republishes', 'kill-before-commit')
+    expect(text).toMatch(/got one only after ordeal had restarted the service/)
   })
 })
 

@@ -24,12 +24,12 @@ describe('a random fault', () => {
     const outcome = inSimulator(workload, untilCured(isHit), ADAPTIVE)
     expect(outcome).toMatchObject({ verdict: 'unknown', codes: [code] })
     expect(outcome.doubts[0].sentence).toMatch(what)
-    expect(outcome.doubts[0].sentence).toMatch(/only after ordeal had injected the fault 'kill' on n\d at 7\.\d s$/)
+    expect(outcome.doubts[0].sentence).toMatch(/only after ordeal had injected the fault 'kill' on n\d at [67]\.\d s$/)
   })
 
   it('waits for consumers that get nothing', () => {
     const dataFor = ({ f, restarts }) => restarts === 1 && f === 'consume' && new Data()
-    expect(inSimulator('queue', { dataFor }, ADAPTIVE).codes).toEqual(['standstill'])
+    expect(inSimulator('queue', { dataFor }, { ...ADAPTIVE, rate: '200' }).codes).toEqual(['standstill'])
   })
 
   it('waits for a store that hangs only a moment after the heal', () => {

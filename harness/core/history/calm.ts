@@ -1,4 +1,4 @@
-import { isFaultOp, type Op } from '../history/op.ts'
+import { isFaultOp, type Op } from './op.ts'
 
 /** Follows the periods in which no fault is in force. A fault counts from `planned`, because requests fail before its injection is recorded. */
 export class Calm {
