@@ -1,7 +1,7 @@
 /** Remembers when nodes were away from each other. Only then may a service exit, and leave the rest to its restart policy. */
 import type { PortName, PortStep } from '../../contracts/ports.ts'
 import { AFTERMATH_NS } from '../../core/results/exits.ts'
-import { type Action, type Life, SURVIVED_NS } from './causes.ts'
+import { type ActionTimes, type Life, SURVIVED_NS } from './causes.ts'
 
 /**
  * `nodes` has one node, or both ends of a link. With `isStall`, the node itself may have lost its sessions with all others, as after
@@ -38,7 +38,7 @@ export class Absences {
     this.#nodes = nodes
   }
 
-  note(step: PortStep, { beganNs, doneNs }: Action): void {
+  note(step: PortStep, { beganNs, doneNs }: ActionTimes): void {
     const isKill = step.do === 'kill' || step.do === 'power'
     const isStall = STALLING.includes(step.port) && !isKill
     const absenceOf = (nodes: readonly string[], toNs: number): Absence => ({ nodes, fromNs: beganNs, toNs, isStall })

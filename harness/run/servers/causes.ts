@@ -20,7 +20,7 @@ export type Life = {
   nextStartNs?: number
 }
 
-export type Action = { readonly beganNs: number; readonly doneNs: number }
+export type ActionTimes = { readonly beganNs: number; readonly doneNs: number }
 
 /** With `repeats`, the fault explains every exit while it is in force, and otherwise only one. */
 type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; readonly repeats: boolean; toNs: number }
@@ -34,10 +34,10 @@ const LONG_AGO_NS = 2 * AFTERMATH_NS
 export class Causes {
   readonly #node: string
   readonly #rules: { readonly isReal: boolean; readonly exitsWhenCutOff: boolean }
-  readonly #kills: Action[] = []
-  readonly #upgrades: Action[] = []
+  readonly #kills: ActionTimes[] = []
+  readonly #upgrades: ActionTimes[] = []
   /** The commands that a plan or a fault ran on the node. One may ask a supervisor to restart the server. */
-  readonly #commands: Action[] = []
+  readonly #commands: ActionTimes[] = []
   readonly #strains = new Set<Strain>()
   readonly #inForce = new Map<string, Strain>()
   /** When a user's fault ran its first command on the node. The step `exec` of a plan has no heal, and uses another port. */
@@ -49,7 +49,7 @@ export class Causes {
     this.#rules = rules
   }
 
-  note(step: PortStep, action: Action): void {
+  note(step: PortStep, action: ActionTimes): void {
     const isHit = 'nodes' in step && step.nodes.includes(this.#node)
     if (isHit) this.#noteKill(step, action)
     const isReplaced = step.port === 'data' && step.do !== 'backup'
@@ -69,7 +69,7 @@ export class Causes {
     if (excuse !== 'data' || isReplaced) this.#inForce.set(id, strain)
   }
 
-  #noteKill(step: PortStep, action: Action): void {
+  #noteKill(step: PortStep, action: ActionTimes): void {
     if (step.port === 'version') this.#upgrades.push(action)
     if (step.port === 'exec') this.#commandNs ??= action.beganNs
     if (step.do === 'run') this.#commands.push(action)
@@ -113,7 +113,7 @@ export class Causes {
       if (!repeats || exitNs > toNs) this.#strains.delete(strain)
       if (!this.#isOver(strain, life)) return excuse
     }
-    const isAsked = ({ beganNs, doneNs }: Action) => beganNs <= reportedNs && exitNs <= doneNs + SURVIVED_NS
+    const isAsked = ({ beganNs, doneNs }: ActionTimes) => beganNs <= reportedNs && exitNs <= doneNs + SURVIVED_NS
     return life.isInside && this.#commands.some(isAsked) ? 'command' : undefined
   }
 

@@ -13,6 +13,12 @@ type LocalPort = {
 
 const LOOK_MS = 100
 
+/** Returns the listening sockets of this machine, or only those of one port. */
+export async function listeningHere(port?: number): Promise<readonly ListeningSocket[]> {
+  const tables = ['tcp', 'tcp6'].map((table) => readFile(`/proc/net/${table}`, 'utf8').catch(() => ''))
+  return listeningIn((await Promise.all(tables)).join('\n').split('\n'), port)
+}
+
 export function portHolders({ name, port, life, leader }: LocalPort): readonly Listener[] {
   if (process.platform !== 'linux') return []
   let sockets: readonly ListeningSocket[] = []
@@ -24,8 +30,7 @@ export function portHolders({ name, port, life, leader }: LocalPort): readonly L
       if (life() === undefined) return []
       // The kernel needs milliseconds to write its tables, so they are read only when a holder has ended.
       if (holders.length > 0 && holders.every((pid) => !haveEnded([pid]))) return sockets
-      const tables = ['tcp', 'tcp6'].map((table) => readFile(`/proc/net/${table}`, 'utf8').catch(() => ''))
-      sockets = listeningIn((await Promise.all(tables)).join('\n').split('\n'), port)
+      sockets = await listeningHere(port)
       holders = holders.filter((pid) => !haveEnded([pid]))
       return sockets
     },

@@ -14,12 +14,14 @@ import { messageOf } from '../../../core/errors.ts'
 import { refuseUnknown } from '../../../core/nearest.ts'
 import type { Roles } from '../../../core/roles.ts'
 import type { ServicePort } from '../../../core/scenario.ts'
+import { withInnerRestarts } from '../../host/inner-restarts.ts'
 import { withOwnKeys } from '../../own-keys.ts'
 import { askOnce, awaitReady } from '../../readiness.ts'
 import { containerWatch } from '../container-watch.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
 import { requireImage } from '../images/images.ts'
 import { linksTag } from '../images/links-image.ts'
+import { listenerOf } from '../listeners.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import { nodeNamed } from '../node-named.ts'
 import { CONTAINER_PORTS } from '../port-names.ts'
@@ -144,7 +146,9 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     await owner?.disks?.sync()
     const evidence =
       owner && asked.raftLog && discovery?.evidence(asked.raftLog, started.processes, owner.disks === undefined)
-    return withSignsOfRecovery({ ...cluster, ...evidence }, system, started.nodes)
+    const listeners = started.nodes.map((node) => listenerOf(node, node.clientPort ?? asked.clientPort, parts.stopped))
+    const recovering = withSignsOfRecovery({ ...cluster, ...evidence }, system, started.nodes)
+    return await withInnerRestarts(recovering, listeners, parts.stopped)
   } catch (error) {
     await discovery?.settled()
     await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.

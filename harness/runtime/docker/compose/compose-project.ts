@@ -25,13 +25,13 @@ import { CONTAINER_KINDS } from '../rights.ts'
 import { requireRunName } from '../run-name.ts'
 import { runOnce } from '../run-once.ts'
 import type { SpareSite } from '../spare-site.ts'
-import { runningCopies } from './addresses.ts'
 import { overrideWarnings, readComposeFile, withSecrets } from './compose-file.ts'
 import { runCompose } from './compose-program.ts'
-import { firstExit, watchExits } from './early-exits.ts'
+import { firstExit, refuseRestartedAlone, watchExits } from './early-exits.ts'
 import { controlOfStandIn, standInOf, withStandIn } from './eventbridge.ts'
 import { builtImages, containerOf, isolateProject, withoutObstacles } from './isolate-project.ts'
 import { copiesOf, makeCopies } from './mounts.ts'
+import { type CalledService, refuseOtherCopies } from './other-copies.ts'
 import { hooksOf } from './post-start.ts'
 import { type ComposeConfig, mayKeepData, membersOf } from './project-config.ts'
 import { moveOntoDisks } from './project-disks.ts'
@@ -94,6 +94,8 @@ export async function startProject(
   const [engine, whole] = await Promise.all([connectEngine(), readComposeFile(file, variables)])
   const { config, leftOut } = withoutObstacles(whole, ({ name }) => !options.containers.includes(name))
   requireSameNodes(config, options)
+  // The clients of a shipped system follow no address that a server advertises.
+  if (options.discover === undefined) await refuseOtherCopies(engine.docker, config, calledIn(config, system, options))
   for (const sentence of leftOut) onWarning(`warning: ${sentence}`)
   const standIn = standInOf(config)
   const disks = await disksFor(system, options, engine.docker)
@@ -132,6 +134,14 @@ function requireSameNodes(config: ComposeConfig, { file, containers }: ProjectOp
   if (nodes.toSorted().join() === containers.toSorted().join()) return
   const message = `${file} now has the nodes ${nodes.join(', ')}, but the run was planned for ${containers.join(', ')}`
   throw new UsageError('COMPOSE_FILE', message, { hint: `Plan the run anew: ordeal run --compose ${file} ...` })
+}
+
+function calledIn(config: ComposeConfig, system: AttachedSystem, options: ProjectOptions): readonly CalledService[] {
+  const { containers, roles, services = [], port = system.clientPort } = options
+  const called = nodesWithClients(containers, roles)
+  const members = membersOf(config).filter(({ name }) => called.includes(name))
+  const unnamed = members.filter(({ service }) => !services.some((each) => each.service === service))
+  return [...services, ...unnamed.map(({ service }) => ({ service, port }))]
 }
 
 class Project {
@@ -200,6 +210,7 @@ class Project {
    */
   async follow(cluster: AsyncCluster): Promise<AsyncCluster> {
     this.#attached.abort()
+    await refuseRestartedAlone(this.#created)
     const called = nodesWithClients(cluster.nodes, this.#options.roles)
     let unhit = this.#nodes.filter(({ name }) => !called.includes(name))
     const [faulted, started] = [new AbortController(), AbortSignal.timeout(STARTING_MS)]
@@ -246,9 +257,7 @@ class Project {
     const copies = await makeCopies(docker, copiesOf(this.#config), { name, labels, image: helperImage })
     const isolated = isolateProject(this.#config, { name, subnet, labels, copies, sysctls: this.#options.sysctls })
     const { builds, warnings } = isolated
-    const others = this.#options.discover ? [] : await runningCopies(docker, this.#config)
-    for (const warning of [...overrideWarnings(this.#options.file), ...warnings, ...others])
-      onWarning(`warning: ${warning}`)
+    for (const warning of [...overrideWarnings(this.#options.file), ...warnings]) onWarning(`warning: ${warning}`)
     if (this.#disks !== undefined && builds.length > 0 && !Object.values(this.#config.services).some(mayKeepData))
       onWarning(
         'warning: no service has a volume, so disk faults are refused after the build unless an image declares a VOLUME',

@@ -1,10 +1,12 @@
 /** Notices the services that end although no fault has hit them, so that a run does not wait for them in vain. */
 import { sleep, until } from '../../../contracts/until.ts'
-import { type EnvironmentError, withHint } from '../../../core/errors.ts'
+import { EnvironmentError, withHint } from '../../../core/errors.ts'
+import { lastLogLines } from '../logs/container-logs.ts'
 import { deathOf } from '../server-questions.ts'
 import { type Created, onceHint } from './start-services.ts'
 
 const LOOK_MS = 1_000
+const LOG_LINES = 40
 /** A service may exit until its peers are up. If all have been restarted this often, none is coming up. */
 const RESTARTS = 4
 
@@ -34,4 +36,12 @@ export async function watchExits(
     .then(() => until(wait, () => look().catch(() => undefined))) // The run notices by itself if the engine is gone.
     .catch(() => undefined)
   return signal.aborted ? undefined : error
+}
+
+/** Throws EnvironmentError NODE_DIED if the engine has restarted a project's only container, which cannot have waited for another. */
+export async function refuseRestartedAlone([only, ...others]: readonly Created[]): Promise<void> {
+  if (only === undefined || others.length > 0 || !(await only.server.inspect()).RestartCount) return
+  const lines = await lastLogLines(only.server, LOG_LINES)
+  const message = `node ${only.name} exited while starting, and its restart policy started it again`
+  throw new EnvironmentError('NODE_DIED', [message, ...lines].join('\n  '), { facts: { node: only.name, lines } })
 }

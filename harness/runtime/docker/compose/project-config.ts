@@ -85,8 +85,10 @@ const extension = v.strictObject({
   once: v.optional(v.boolean()),
   /** Whether the services with clients need this one, so that its loss excuses an outage. */
   needed: v.optional(v.boolean()),
-  /** Whether the service is an application, whose restart policy excuses its exits. */
+  /** Whether the service is an application, which may exit while something that it needs is away. */
   application: v.optional(v.boolean()),
+  /** If false, the service never sends its clients to an address of this machine. */
+  advertises: v.optional(v.boolean()),
   /** The lines of the service's log that fail a run, and the crashes to ignore. */
   logs: v.optional(logRulesSchema),
   /** What `ordeal explore` may vary. */
@@ -103,7 +105,7 @@ export function extensionOf(name: string, service: ComposeService): v.InferOutpu
   throw new UsageError('COMPOSE_FILE', `the service ${name} has an invalid ${key}`, {
     hint:
       'x-ordeal takes `ready`, which is a shell command or a port, `once: true` for a job that exits, ' +
-      '`needed` and `application`, which are true or false, ' +
+      '`needed`, `application` and `advertises`, which are true or false, ' +
       '`logs` with the lists `fail` and `ignore` of texts or /PATTERNS/, ' +
       '`explore` as in docs/reference/exploring.md, and the list `without` for ordeal/eventbridge.',
   })

@@ -48,10 +48,15 @@ export async function saveContainerLog(
   )
 }
 
-/** Returns the last lines of the container's log, oldest first. */
-export async function lastLogLines(container: Docker.Container, count: number): Promise<readonly string[]> {
+/** Returns the last lines of the container's log, oldest first. With `timestamps`, each begins with the engine's time. */
+export async function lastLogLines(
+  container: Docker.Container,
+  count: number,
+  timestamps = false,
+): Promise<readonly string[]> {
   const parts: Uint8Array[] = []
-  for await (const { bytes } of logFrames(await openLog(container, { tail: count }))) parts.push(bytes)
+  for await (const { bytes } of logFrames(await openLog(container, { tail: count, ...(timestamps && { timestamps }) })))
+    parts.push(bytes)
   return stripVTControlCharacters(Buffer.concat(parts).toString('utf8'))
     .split('\n')
     .filter((line) => line.trim() !== '')

@@ -10,11 +10,13 @@ import { quickRemoval } from '../engine/engine.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { InTurn } from '../in-turn.ts'
 import { RUN_LABEL } from '../labels.ts'
+import { lastLogLines } from '../logs/container-logs.ts'
 import { joining } from '../ports/joining.ts'
 import type { HelperKind } from '../ports/stop-signals.ts'
 import { engineOf } from '../run-once.ts'
 import { clocksRefused, helperOptions, refuseEmulated, startProgram } from './clock-helper.ts'
 import type { ClockProgram, Readings } from './clock-program.ts'
+import { LoggedTimes, programWithoutVdso } from './true-time.ts'
 
 /** `server` changes when an upgrade replaces the container. */
 export type ClockNode = { readonly name: string; readonly server: Docker.Container }
@@ -25,6 +27,8 @@ const WATCH_MS = 250
 /** When a server exits, its clock helper dies before Docker reports the exit, so Docker is polled up to this many times. */
 const EXIT_LOOKS = 15
 const LOOK_MS = 100
+/** At the end of a skew, the times of this many log lines are compared with it. */
+const DATED_LINES = 1_000
 
 export class NodeClock {
   /** The requested wall clock skews, by fault id. */
@@ -36,6 +40,9 @@ export class NodeClock {
   readonly #node: ClockNode
   readonly #kind: HelperKind
   readonly #turns = new InTurn()
+  readonly #logged = new LoggedTimes()
+  /** The readings of the log, which must not delay a fault. It is absent until the first fault. */
+  #logReadings: Promise<unknown> | undefined
   #helper: Docker.Container | undefined
   #program: ClockProgram | undefined
   /** Identifies the latest server process that had a clock helper. */
@@ -73,7 +80,30 @@ export class NodeClock {
 
   /** Applies the requested clock skews to every process of the server, and advances the monotonic clock by `jumpUs`. */
   set(jumpUs = 0): Promise<Readings> {
+    if (this.#logReadings === undefined && (this.skews.size > 0 || this.ratePpm !== 0 || jumpUs > 0)) {
+      const beganMs = this.nowUs / 1_000
+      const isEarlier = (line: string) => Date.parse(line.split(' ', 1)[0] ?? '') < beganMs
+      this.#readLog((lines) => this.#logged.noteUnskewed(lines.filter(isEarlier)))
+    }
     return this.#readings(this.#program?.set([...this.skews.values()], this.ratePpm, jumpUs))
+  }
+
+  /** Forgets a skew, which the next `set` ends. */
+  forget(fault: number): void {
+    const [skew, endUs] = [this.skews.get(fault), this.nowUs]
+    // Another skew may have cancelled this one.
+    if (skew && this.skews.size === 1) this.#readLog((lines) => this.#logged.noteSkewed(lines, skew, endUs))
+    this.skews.delete(fault)
+  }
+
+  /** Resolves with the evidence, if the server has read the true time under its faults. */
+  async whyUnaffected(): Promise<string | undefined> {
+    if (this.#logReadings === undefined) return undefined
+    const { name } = this.#node
+    await this.#logReadings
+    if (this.#logged.ignoresSkews) return `${name} kept logging the true time while its clock was skewed`
+    const program = this.#helper && (await programWithoutVdso(this.#helper).catch(() => undefined))
+    return program && `${program} on ${name} is a static program without the vDSO, so it cannot read a skewed clock`
   }
 
   read(): Promise<Readings> {
@@ -89,6 +119,12 @@ export class NodeClock {
   stop(): Promise<void> {
     this.#isStopped = true
     return this.#turns.take(async () => this.#program?.hangUp())
+  }
+
+  /** A log that cannot be read, as during an upgrade, is no evidence. */
+  #readLog(note: (lines: readonly string[]) => void): void {
+    const lines = lastLogLines(this.#node.server, DATED_LINES, true).catch(() => [])
+    this.#logReadings = Promise.all([lines, this.#logReadings]).then(([read]) => note(read))
   }
 
   /** Returns no readings if the helper does not answer. `#renew` finds out whether its server died too. */

@@ -61,10 +61,11 @@ export class WallClockPort {
     await Promise.all(names.map((name) => this.#node(name).follow()))
   }
 
-  /** Returns a warning for each node whose server has run without the helper container that skews its clocks. */
+  /** Returns a warning for each node whose server has run without the helper container that skews its clocks, or has not noticed it. */
   async doubts(): Promise<readonly string[]> {
     await this.follow()
-    return [...this.#nodes.values()].flatMap(({ doubt }) => doubt ?? [])
+    const doubts = await Promise.all([...this.#nodes.values()].map((node) => node.doubt ?? node.whyUnaffected()))
+    return doubts.filter((doubt) => doubt !== undefined)
   }
 
   async perform(step: WallClockStep): Promise<void> {
@@ -72,7 +73,7 @@ export class WallClockPort {
     const changed = nodes.filter((node) => node.skews.has(step.fault) === (step.do === 'reset'))
     for (const node of changed) {
       if (step.do === 'set') node.skews.set(step.fault, { ...step.skew, sinceUs: node.nowUs })
-      else node.skews.delete(step.fault)
+      else node.forget(step.fault)
     }
     await Promise.all(changed.map((node) => node.set()))
   }

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { firstExit } from '../../../../../harness/runtime/docker/compose/early-exits.ts'
+import { firstExit, refuseRestartedAlone } from '../../../../../harness/runtime/docker/compose/early-exits.ts'
 
 vi.mock('../../../../../harness/runtime/docker/logs/container-logs.ts', () => ({
   lastLogLines: async () => ['last words'],
@@ -24,4 +24,13 @@ it.each([
     onlyJobs,
   )
   expect(error ? error.message + error.hint : 'none').toMatch(wanted)
+})
+
+it('a restart during the start is a death only if the project has nothing to wait for', async () => {
+  const [restarted, steady] = [1, 0].map((count) => ({
+    name: 'store',
+    server: { inspect: async () => container('running', 0, 'unless-stopped', count) },
+  }))
+  await expect(refuseRestartedAlone([restarted])).rejects.toMatchObject({ code: 'NODE_DIED', facts: { node: 'store' } })
+  for (const members of [[steady], [restarted, steady]]) expect(await refuseRestartedAlone(members)).toBeUndefined()
 })

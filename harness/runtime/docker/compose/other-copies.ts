@@ -1,0 +1,35 @@
+/**
+ * An image may advertise an address such as localhost:9092, where ordeal can neither see nor correct it. A user's own client would
+ * follow it into whatever listens there, and write to a cluster that no fault hits.
+ */
+import type Docker from 'dockerode'
+import { UsageError } from '../../../core/errors.ts'
+import { listeningHere } from '../../host/port-holders.ts'
+import { type ComposeConfig, extensionOf } from './project-config.ts'
+
+/** A service that the user's own client calls, and the port on which it does. */
+export type CalledService = { readonly service: string; readonly port: number }
+
+/** Throws UsageError COMPOSE_FILE if something on this machine has a port that a called service may advertise. */
+export async function refuseOtherCopies(
+  docker: Pick<Docker, 'listContainers'>,
+  { services }: ComposeConfig,
+  called: readonly CalledService[],
+): Promise<void> {
+  const [containers, sockets] = await Promise.all([docker.listContainers(), listeningHere()])
+  const ownerOf = (port: number): string | undefined =>
+    containers.find(({ Ports }) => Ports?.some(({ PublicPort }) => PublicPort === port))?.Names[0]?.slice(1) ??
+    (sockets.some((socket) => socket.port === port) ? 'a program on this machine' : undefined)
+  for (const { service, port: inner } of called) {
+    const given = services[service] ?? {}
+    if (extensionOf(service, given).advertises === false) continue
+    const published = (given.ports ?? []).map((each) => Number(each.published))
+    const port = [...published, inner].find((each) => ownerOf(each) !== undefined)
+    if (port === undefined) continue
+    const danger = `if ${service} advertises that address, your client would write to it`
+    throw new UsageError('COMPOSE_FILE', `localhost:${port} leads to ${ownerOf(port)}, and ${danger}`, {
+      hint: `Stop what listens there. If ${service} never sends its clients to localhost, give it \`x-ordeal: { advertises: false }\`.`,
+      facts: { service, port },
+    })
+  }
+}
