@@ -3,6 +3,7 @@
 import type { Crashes } from '../harness/core/crash.ts'
 import { isFindingName } from '../harness/core/doubts/doubt.ts'
 import { comparisonText, expectableIn, isExpected } from '../harness/core/results/expectation.ts'
+import { hasOnlyKnown } from '../harness/core/results/known.ts'
 import type { WriteDamage } from '../harness/core/results/missed-write.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
@@ -28,6 +29,8 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violatio
   readonly missed?: readonly string[]
   /** For an invalid attempt, the names of the checks that failed and of the anomalies found. For an unknown one, the codes of its doubts. */
   readonly kinds?: readonly string[]
+  /** Set if the attempt is unknown only because of findings that `known` lists. */
+  readonly isKnown?: true
   /** Set if only the checks of Raft's internal rules found a violation, which may be unrelated to the guarantee under test. */
   readonly isByMonitors?: true
 }
@@ -67,6 +70,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
           seconds,
           missed,
           kinds: expectableIn(record),
+          ...(hasOnlyKnown([record], plan.known) && { isKnown: true as const }),
           ...(violations && { violations }),
           ...(damage && { damage: damage.kind }),
         },
@@ -129,6 +133,9 @@ export type Compared = { readonly isMet: boolean; readonly sentence: string }
 /** `--expect` is compared with all attempts together, because a defect seldom shows in every scenario variant and seed. */
 export function comparedWith(expected: Expectation, forms: readonly FormAttempts[]): Compared {
   const { verdict, kinds } = foundIn(forms)
+  const passes = (result: AttemptResult) => result.verdict === 'valid' || result.isKnown
+  if (expected.verdict === 'valid' && verdict !== 'valid' && forms.every(({ results }) => results.every(passes)))
+    return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
   const isMet = isExpected(expected, verdict, kinds)
   return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }

@@ -143,8 +143,9 @@ export function effortText({ effort, isLeaderInferred }: RunRecord): string | un
  * Returns the expectation as it is written after --expect, such as 'invalid:stale-read', or undefined if there was
  * none.
  */
-export function expectationText({ scenario: { expect } }: RunRecord): string | undefined {
-  return expect && expectedText(expect)
+export function expectationText({ scenario: { expect }, expectationMet }: RunRecord): string | undefined {
+  if (expect === undefined) return expectationMet ? 'only what is listed as known' : undefined
+  return expectedText(expect)
 }
 
 /** Lists the names that a run found in place of the expected one. The text is empty if it found nothing, or met its `--expect`. */

@@ -29,3 +29,13 @@ export type KnownBug = {
     readonly setup?: (run: { readonly settings: Settings; readonly nodes: number }) => boolean
   }
 }
+
+/**
+ * Returns the crashes of these bugs in the form of `known`, except those that may be the only sign of lost data.
+ * @example
+ * harmlessCrashes([{ what: 'a bug', isIn: () => true, crashes: ['crash-undef-1a2b3c'] }]) // { 'crash-undef-1a2b3c': 'a bug' }
+ */
+export function harmlessCrashes(bugs: readonly KnownBug[]): { readonly [name: string]: string } {
+  const harmless = bugs.filter(({ losesData }) => !losesData)
+  return Object.fromEntries(harmless.flatMap(({ crashes = [], what }) => crashes.map((name) => [name, what])))
+}

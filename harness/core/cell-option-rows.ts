@@ -1,14 +1,9 @@
 /** The rows of the table of options (options.ts) that only the cells of a suite take. */
-import { group, MAPPING, option, SWITCH, text } from './option-kinds.ts'
+import { group, option, SWITCH, text } from './option-kinds.ts'
 import { CELLS } from './option-places.ts'
 
 export const SUITES = group('Cells of a suite:', CELLS, {
   seeds: option(text('list'), "seeds to run, such as [1, 2] or '1..200' (default: drawn)", { trust: 'none' }),
-  known: option(
-    MAPPING,
-    'anomalies (such as any-loss), findings and crashes to tolerate, each with a reason or a link; any other fails',
-    { trust: 'none' },
-  ),
   campaign: option(SWITCH, 'each seed is a random case in the simulator, as with `ordeal explore`', {}),
   explore: option(SWITCH, 'each seed draws a whole test of a real cluster, as with `ordeal explore`', {}),
   failOnUnspecified: option(SWITCH, 'damage under conditions that the promises leave open also fails an exploration', {

@@ -12,8 +12,9 @@ export const EXPECTED = {
   connection: 'of a lost connection',
   timeout: 'of a timeout',
   shutdown: 'of a shutdown',
+  killed: 'of a process that a fault killed',
   handled: 'of an exception that the server handled',
-  'beyond-promises': 'after a fault beyond the promises',
+  'beyond-promises': 'after a fault beyond the promises on the same node',
   ignored: 'that a pattern ignores',
 } as const
 

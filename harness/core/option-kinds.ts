@@ -85,6 +85,14 @@ export const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
 
 export const SWITCH: Kind<true, boolean> = { form: 'switch', schema: v.literal(true), read: () => true, write: Boolean }
 
+/** A switch that is on unless it is turned off, on the command line by `--no-NAME`. A scenario stores what the user has said. */
+export const ON_BY_DEFAULT: Kind<boolean, boolean> = {
+  form: 'switch',
+  schema: v.boolean(),
+  read: Boolean,
+  write: Boolean,
+}
+
 export function text(placeholder: string, form: Kind['form'] = 'text'): Kind<string> & FreeText {
   return { form, placeholder, isFreeText: true, schema: v.string(), read: String, write: String }
 }

@@ -1,7 +1,7 @@
 /** Looks up rows in the table of options, and uses them to move values between the command line and a scenario. */
 import * as v from 'valibot'
 import { unknownName } from './nearest.ts'
-import type { OptionRow, Place } from './option-kinds.ts'
+import { ON_BY_DEFAULT, type OptionRow, type Place } from './option-kinds.ts'
 import { OPTIONS } from './options.ts'
 
 type Table = typeof OPTIONS
@@ -33,11 +33,12 @@ export function refuseUnknownKeys(caller: string, given: object, place: Place, o
     if (!valid.includes(key)) throw unknownName('UNKNOWN_OPTION', `option of ${caller}:`, key, valid)
 }
 
-/** Parses one option. A switch that is off and an empty list count as not given. Throws UsageError for a wrong value. */
+/** Parses one option. A switch that is off as by default and an empty list count as not given. Throws UsageError for a wrong value. */
 export function readOption<Name extends OptionName>(options: TypedOptions, name: Name): Value<Name> | undefined {
   const typed: TypedOptions[OptionName] = options[name]
-  if (typed === undefined || typed === false || (Array.isArray(typed) && typed.length === 0)) return undefined
   const { kind }: OptionRow = OPTIONS[name]
+  if (typed === undefined || (Array.isArray(typed) && typed.length === 0)) return undefined
+  if (typed === false && kind !== ON_BY_DEFAULT) return undefined
   return kind.read(typed, dashed(name)) as Value<Name>
 }
 

@@ -104,7 +104,11 @@ export function inReplayOrder(options: Written, order = ORDER): readonly (readon
 /** Writes options as a shell takes them, beginning with those in `first`. */
 export function flagsText(options: Written, first: readonly string[] = []): string {
   const flags = inReplayOrder(options, [...first, ...ORDER]).flatMap(([{ name }, value]) =>
-    [value].flat().map((each) => (each === true ? `--${dashed(name)}` : `--${dashed(name)} ${quoted(String(each))}`)),
+    [value]
+      .flat()
+      .map((each) =>
+        typeof each === 'boolean' ? `--${each ? '' : 'no-'}${dashed(name)}` : `--${dashed(name)} ${quoted(each)}`,
+      ),
   )
   return flags.join(' ')
 }

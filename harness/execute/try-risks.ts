@@ -5,6 +5,7 @@ import { because } from '../core/doubts/doubt.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn } from '../core/results/expectation.ts'
+import { hasOnlyKnown } from '../core/results/known.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { RISKS, type Risk, type RiskTrial, risksIn, SAFE_RISKS } from '../core/results/risks.ts'
 import { totalsOf } from '../core/results/totals.ts'
@@ -69,7 +70,9 @@ export async function tryRisks(
   const riskTrials = { rows, ...(!trials.isSafe && rows.length > 0 && { safeCommand }) }
   const results = [...record.results, ...doubtsAbout(rows, usual.scenario.attached && readBack?.problem)]
   const judged = judge(record.scenario, history, results, { ...circumstancesOf(record), riskTrials })
-  return { ...worst, record: judged, others: runs.filter((run) => run !== worst) }
+  const others = runs.filter((run) => run !== worst)
+  const isKnown = hasOnlyKnown([judged, ...others.map((run) => run.record)], usual.scenario.known)
+  return { ...worst, record: isKnown ? { ...judged, expectationMet: true } : judged, others }
 }
 
 function doubtsAbout(rows: readonly RiskTrial[], whyUnread: string | undefined): RunRecord['results'] {

@@ -22,6 +22,7 @@ const REPLACES: { readonly [name in OptionName]?: readonly OptionName[] } = {
   image: ['version', 'sameImage'],
   upgradeTo: ['sameImage'],
   client: ['producer'],
+  expect: ['known'],
   nemesis: ['skipFault'],
 }
 

@@ -10,6 +10,7 @@ import { only } from '../core/configuration.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import { UsageError } from '../core/errors.ts'
 import { TRANSACTION } from '../core/history/op.ts'
+import { checkKnown } from '../core/known-option.ts'
 import type { NodeLimits } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { readFields, readOption, type TypedOptions } from '../core/option-rows.ts'
@@ -118,6 +119,7 @@ type Loaded = Parts & {
 function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
   const { system, workload, refusals, randomSeed, own, running, plans } = loaded
   const fields = readFields(options)
+  checkKnown(fields)
   const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? usualRate(workload, fields.inFlight) : rateOf(options.rate)
   const table = optionsOfRun(system, workload)

@@ -150,10 +150,15 @@ export function combined(first: CellOptions, second: CellOptions): CellOptions {
 }
 
 /** Returns the options as the command line would parse them, with the settings as arguments of `--set`. */
-export function asTyped({ settings, known: _, ...options }: CellOptions): ScenarioOptions {
+export function asTyped({ settings, ...options }: CellOptions): ScenarioOptions {
   const typed = Object.entries(withSystemName(options)).map(([key, value]) => [
     key,
     hasFields(value) ? assignmentsOf(value as Settings) : value,
   ])
   return { ...Object.fromEntries(typed), set: assignmentsOf(settings) }
+}
+
+/** A suite applies `known` itself, together with its baseline, so its runs and their replay commands go without that list. */
+export function asTypedCell({ known: _, ...options }: CellOptions): ScenarioOptions {
+  return asTyped(options)
 }

@@ -9,9 +9,11 @@ import type { System } from '../contracts/system.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import { invariant, UsageError } from '../core/errors.ts'
+import { checkKnown } from '../core/known-option.ts'
 import { expectationOf, integer } from '../core/option-values.ts'
 import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
+import { isKnown } from '../core/results/known.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { hasServerFinding } from '../core/results/script-record.ts'
 import type { JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
@@ -50,10 +52,10 @@ import { campaignName, recordOf } from '../simulator/campaign/case-record.ts'
 import { drawCase } from '../simulator/campaign/draw/draw-case.ts'
 import { runCase } from '../simulator/campaign/run-case.ts'
 import { identityOf, identityOfRun } from './cell-identity.ts'
-import { asTyped, withSystemName } from './cell-options.ts'
+import { asTyped, asTypedCell, withSystemName } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { withHiddenInCase, withHiddenInForm, withHiddenInRun } from './hidden-anomalies.ts'
-import { type Asked, type CellRun, failureOfRun, failureOfScript, isKnown, judgedRun } from './judged-run.ts'
+import { type Asked, type CellRun, failureOfRun, failureOfScript, judgedRun } from './judged-run.ts'
 import { warnOfUnknownNames } from './known-names.ts'
 import { crashFigures, figuresOfRun, operationsIn } from './run-figures.ts'
 import type { CellContext, CellRunner } from './runner-contract.ts'
@@ -63,14 +65,7 @@ const AS_IN_BASELINES = { keepsSize: true, ignoresProject: true } as const
 
 /** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
-  if (options.known !== undefined && (options.expect !== undefined || options.stopOnViolation === true))
-    throw new UsageError(
-      'NOT_TOGETHER',
-      `known cannot be combined with ${options.expect ? 'expect' : 'stopOnViolation'}`,
-      {
-        hint: 'With both, a known anomaly could hide another. Remove one of them from this cell.',
-      },
-    )
+  checkKnown(options)
   if (options.campaign === true) return campaignRunner(options)
   if (options.scenario !== undefined) return scriptRunner(options.scenario, options)
   if (options.compose !== undefined && !isComposeFile(options.compose))
@@ -78,12 +73,12 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
       hint: 'The runs of a suite cannot share a running project. Example: compose: ./compose.yaml',
     })
   if (options.explore === true) return (await import('./exploration/draw-runner.ts')).drawRunner(options)
-  const preparer = await loadPreparerWithRisks(asTyped(options))
+  const preparer = await loadPreparerWithRisks(asTypedCell(options))
   const offline = preparer.prepareOffline(0)
   const draft = offline.scenario
   const { system } = preparer
   const former = async () =>
-    (await loadPreparerWithRisks({ ...asTyped(options), ...AS_IN_BASELINES })).prepareOffline(0)
+    (await loadPreparerWithRisks({ ...asTypedCell(options), ...AS_IN_BASELINES })).prepareOffline(0)
   const known =
     options.serverConfig || (options.compose && options.system) ? await former().catch(() => offline) : offline
   return {

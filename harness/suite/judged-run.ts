@@ -24,7 +24,7 @@ import { clipped, LONGEST_SENTENCE } from '../../reports/visible.ts'
 import { type Doubt, doubtsOf, isFinding, nameOfDoubt } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
-import { ANY_LOSS, type Grouped, groupedAnomaly } from '../core/results/anomaly-groups.ts'
+import { ANY_LOSS, groupedAnomaly } from '../core/results/anomaly-groups.ts'
 import { headlineOf } from '../core/results/anomaly-kinds.ts'
 import { ASSERTION_FAILED, areOnlyAssertions, assertionsIn } from '../core/results/assertion.ts'
 import {
@@ -36,7 +36,9 @@ import {
   rankedIn,
 } from '../core/results/expectation.ts'
 import { assertionWords } from '../core/results/finding.ts'
+import { hasOnlyKnown, isKnown, listedName, type Named, releasedName, whatIsUndecided } from '../core/results/known.ts'
 import { byRank, consequencesOfLoss } from '../core/results/lead-anomaly.ts'
+import type { CheckedRecord } from '../core/results/open-questions.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { outcomeWord, type ScriptRecord } from '../core/results/script-record.ts'
 import {
@@ -47,9 +49,8 @@ import {
   type RunFigures,
 } from '../core/results/suite-result.ts'
 import type { Expectation } from '../core/scenario.ts'
-import type { Anomaly, Verdict } from '../core/verdict.ts'
+import type { Verdict } from '../core/verdict.ts'
 import { type Demanding, demandsOf } from '../plugins/demands.ts'
-import { type CheckedRecord, openQuestions } from './open-questions.ts'
 
 const WITNESS_LENGTH = 4_000
 
@@ -84,9 +85,9 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const seen = [...names(broken), ...namesOfDoubts(findings)]
   const unlisted = findings.filter((each) => !isKnown({ name: nameOfDoubt(each) }, known))
-  const { doubt, ...undecided } = seen.length === 0 ? {} : whatIsUndecided(given, findings, known)
+  const { doubt, ...undecided } = seen.length === 0 ? {} : whatIsUndecided(records, known, given.isCutShort)
   const isAllKnown = seen.length > 0 && others.length + unlisted.length === 0
-  if (isAllKnown && doubt === undefined) return { ...run, found: seen, status: 'passed' }
+  if (hasOnlyKnown(records, known, given.isCutShort)) return { ...run, found: seen, status: 'passed' }
   const explained = explain()
   const finding = others.length === 0 ? unlisted[0] : undefined
   const notListed = [...names(others), ...namesOfDoubts(unlisted)]
@@ -168,21 +169,6 @@ function namesOfDoubts(findings: readonly Doubt[]): readonly string[] {
   return [...new Set(findings.map(nameOfDoubt))]
 }
 
-/** A question does not matter if its worse answer is a known anomaly. Beside a finding every question does, since data may be gone. */
-function whatIsUndecided(
-  { records, isCutShort }: Found,
-  findings: readonly Doubt[],
-  known: KnownAnomalies | undefined,
-): Pick<JudgedRun, 'isUndecided' | 'mayHave'> & { readonly doubt?: string } {
-  const open = openQuestions(records, isCutShort)
-    .map(({ sentence, mayBe }) => ({ sentence, name: findings.length === 0 ? mayBe : undefined }))
-    .filter(({ name }) => name === undefined || !isKnown({ name }, known))
-  if (open[0] === undefined) return {}
-  const unbounded = open.find(({ name }) => name === undefined)
-  const mayHave = [...new Set(open.flatMap(({ name }) => name ?? []))]
-  return { doubt: (unbounded ?? open[0]).sentence, isUndecided: true, ...(!unbounded && { mayHave }) }
-}
-
 /** Any of the hidden anomalies may be the one that a baseline does not excuse. */
 function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, shown: Failure): readonly string[] {
   return records
@@ -192,28 +178,6 @@ function hiddenWitnesses({ records }: Found, known: KnownAnomalies | undefined, 
     .map(({ name, sentence, ops }) =>
       clipped(`Also ${name}: ${sentence} (ops ${ops.join(', ')} of the history)`, WITNESS_LENGTH),
     )
-}
-
-type Named = Grouped<Pick<Anomaly, 'name' | 'formerName' | 'restates'>>
-
-/**
- * Release 0.4 called some stale reads `nonlinearizable`, and release 0.6 had only the anomaly that a lost write restates. Other
- * former names excuse nothing, because they are those of lesser anomalies.
- */
-function releasedName({ name, formerName = name, restates = name }: Named): string {
-  if (name === 'stale-read') return formerName
-  return restates === 'stale-read' ? name : restates
-}
-
-/** A result keeps only names, so an anomaly that `known` accepts under another name is stored under that one. */
-function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
-  const { name, group = name } = anomaly
-  if (isCovered(name, Object.keys(known))) return name
-  return [releasedName(anomaly), group].find((other) => other in known) ?? name
-}
-
-export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
-  return isCovered(listedName(anomaly, known), Object.keys(known))
 }
 
 /** Describes a failed run. It prefers an anomaly that is not listed as known. */

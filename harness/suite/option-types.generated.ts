@@ -77,6 +77,8 @@ type OfRunAndCell = {
   readonly maxOutage?: string
   /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s; with --app, the broker's own limit) */
   readonly recoveryTime?: string
+  /** `--known`: anomalies (such as any-loss), findings and crashes to tolerate, each with a reason or a link; any other fails */
+  readonly known?: { readonly [name: string]: string }
   /** `--skip-leader-turns`: do not make each node lead at the end to read its own replica */
   readonly skipLeaderTurns?: boolean
   /** `--probes`: measure outages closely with extra requests (default: when --max-outage needs them) */
@@ -142,8 +144,6 @@ type OfCell = {
   readonly name?: string
   /** seeds to run, such as [1, 2] or '1..200' (default: drawn) */
   readonly seeds?: string | readonly (number | string)[]
-  /** anomalies (such as any-loss), findings and crashes to tolerate, each with a reason or a link; any other fails */
-  readonly known?: { readonly [name: string]: string }
   /** each seed is a random case in the simulator, as with `ordeal explore` */
   readonly campaign?: boolean
   /** each seed draws a whole test of a real cluster, as with `ordeal explore` */
@@ -182,6 +182,8 @@ type OfGuarantee = {
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--recovery-time`: how long a connected majority may commit no write (default from outside: 125s) */
   readonly recoveryTime?: string
+  /** `--known`: crashes and other findings to tolerate, each with a reason or a link */
+  readonly known?: { readonly [name: string]: string }
   /** `--stop-on-violation`: run no further form after the first violation */
   readonly stopOnViolation?: boolean
   /** `--out`: where attempts are kept */

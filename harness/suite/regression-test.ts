@@ -3,7 +3,6 @@
 import { inspect } from 'node:util'
 import { chosenSettings } from '../../reports/declared.ts'
 import { assignmentsOf } from '../core/configuration.ts'
-import { isCrashName } from '../core/crash.ts'
 import { UsageError } from '../core/errors.ts'
 import type { Typed } from '../core/option-kinds.ts'
 import type { NamedRow } from '../core/option-rows.ts'
@@ -17,7 +16,7 @@ import { familyPaths } from '../scenario/load-faults.ts'
 import type { Fields } from './cell-options.ts'
 
 /** Options left out of the generated test. It must pass once the image has a bug fix, and must not stop early at another violation. */
-const LEFT_OUT = ['expect', 'sameImage', 'stopOnViolation', 'name', 'time', 'nemesis', 'set']
+const LEFT_OUT = ['expect', 'known', 'sameImage', 'stopOnViolation', 'name', 'time', 'nemesis', 'set']
 
 /** Returns the test's source, or undefined if the run needs an option that tests lack, such as `--attach`. */
 export function regressionTest(scenario: Scenario, { anomaly, plan, file, skipped }: ShrunkPlan): string | undefined {
@@ -34,7 +33,6 @@ export function regressionTest(scenario: Scenario, { anomaly, plan, file, skippe
   const options = {
     ...Object.fromEntries(kept.map(([row, typed]) => [row.key, valueInCode(row, typed)])),
     ...(settings.length > 0 && { settings: parseSettings(settings) }),
-    ...(isCrashName(anomaly.name) && { failOnCrash: true }),
     nemesis: families.length === 0 ? steps : { ...steps, families },
   }
   const args = [`has no ${anomaly.name}`, options].map((each) =>

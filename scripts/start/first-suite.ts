@@ -1,10 +1,13 @@
 /** Defines the suite that `npm start` runs, and the table that it ends with. */
+
 import { join } from 'node:path'
+import { harmlessCrashes } from '../../harness/contracts/known-bug.ts'
 import type { CellResult, SuiteResult } from '../../harness/core/results/suite-result.ts'
 import type { CellDefinition, SuiteDefinition } from '../../harness/suite/definition.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { table } from '../../reports/text/table.ts'
 import { PACKAGED_RABBITMQ } from '../../systems/rabbitmq/images.ts'
+import { knownBugs } from '../../systems/rabbitmq/known-bugs.ts'
 
 /** The reasons why this machine cannot run everything. */
 export type Missing = { readonly [what in 'engine' | 'clockSkew' | 'fixedRabbitmq' | 'newestEtcd']?: string }
@@ -54,7 +57,10 @@ function rabbitmq({ clockSkew, fixedRabbitmq }: Missing): Step {
   const isFixed = fixedRabbitmq === undefined
   const { cell, passed } = underFaults('rabbitmq', 'RabbitMQ', clockSkew === undefined, isFixed ? 'kill' : 'pause')
   // At a higher rate, Ra takes a snapshot and deletes the entries that the checker broker-logs needs.
-  return { cell: { ...cell, rate: 50, ...(!isFixed && { version: PACKAGED_RABBITMQ }) }, passed }
+  return {
+    cell: { ...cell, known: harmlessCrashes(knownBugs), rate: 50, ...(!isFixed && { version: PACKAGED_RABBITMQ }) },
+    passed,
+  }
 }
 
 function guarantees(system: string, label: string): readonly Step[] {
@@ -116,7 +122,7 @@ export function closingText({ cells }: SuiteResult, missing: Missing, page: stri
   return `\n${paragraphs.filter(Boolean).join('\n\n')}\n`
 }
 
-/** A crash inside a server fails no test of this suite, but is worth knowing of. */
+/** A known crash of a release fails no test of this suite, but is worth a mention. */
 function crashesOf({ name, runs }: CellResult): readonly string[] {
   return runs
     .flatMap(({ figures }) => figures?.crashes ?? [])

@@ -53,7 +53,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
   const { out, stopOnViolation } = given
   const repeat = readOption(given, 'repeat') ?? 1
   const jobs = jobsOf(words, given, prepared)
-  const expected = readOption(given, 'expect')
+  const expected = readOption(given, 'expect') ?? (given.known && { verdict: 'valid' as const })
   // If this command ends in an error, a build server must not find the result of an earlier one.
   removeGuaranteesJunit(out)
   const forms: FormResult[] = []

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { systemNamed } from '../../../systems/lookup.ts'
-import type { KnownBug } from '../../contracts/known-bug.ts'
+import { harmlessCrashes, type KnownBug } from '../../contracts/known-bug.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { withPagePaths } from '../../execute/package-paths.ts'
@@ -106,9 +106,7 @@ function factsOf({ system: name, compose }: FoundSystem): Facts {
 
 /** The user may test any release, so the crashes of all releases are listed. */
 function knownCrashes(bugs: readonly KnownBug[]): string {
-  const lines = bugs
-    .filter(({ losesData }) => !losesData)
-    .flatMap(({ crashes = [], what }) => crashes.map((name) => `  ${name}: ${JSON.stringify(what)}\n`))
+  const lines = Object.entries(harmlessCrashes(bugs)).map(([name, what]) => `  ${name}: ${JSON.stringify(what)}\n`)
   return lines.length === 0 ? '' : `known:\n${lines.join('')}`
 }
 

@@ -6,7 +6,7 @@ import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
 import { shortenHelp } from './short-help.ts'
 import { addKubernetesOptions } from './suite-commands.ts'
-import { flag } from './table-options.ts'
+import { flag, flagsOf } from './table-options.ts'
 
 const COMMON = [
   ...['system', 'plugin', 'set', 'workload', 'nodes', 'seeds', 'firstSeed', 'jobs', 'out', 'json'],
@@ -69,7 +69,7 @@ function addClusterOptions(command: Command): void {
     .addOption(flag('open'))
   const taken = [...OF_SUITES, ...command.options.map((each) => each.attributeName())]
   for (const { name, helpIn } of rowsIn('exploration cell'))
-    if (!taken.includes(name)) command.addOption(flag(name, helpIn?.['exploration cell']))
+    if (!taken.includes(name)) for (const each of flagsOf(name, helpIn?.['exploration cell'])) command.addOption(each)
   addKubernetesOptions(command)
   addMachineOptions(command)
 }

@@ -1,13 +1,20 @@
 /** Turns rows of the table of options into flags. */
 import { type Command, Option } from 'commander'
-import type { OptionRow, Place } from '../../core/option-kinds.ts'
+import { ON_BY_DEFAULT, type OptionRow, type Place } from '../../core/option-kinds.ts'
 import { dashed, type OptionName, rowsIn } from '../../core/option-rows.ts'
 import { OPTIONS } from '../../core/options.ts'
 import { collect } from './collect.ts'
 
 export function addTableOptions(command: Command, place: Place): void {
   for (const { name, heading, helpIn } of rowsIn(place))
-    command.addOption(flag(name, helpIn?.[place]).helpGroup(heading))
+    for (const each of flagsOf(name, helpIn?.[place])) command.addOption(each.helpGroup(heading))
+}
+
+/** The help shows only the flag that turns a default off. Its opposite comes first, so that neither counts as given by default. */
+export function flagsOf(name: OptionName, help?: string): readonly Option[] {
+  const { kind, help: usual }: OptionRow = OPTIONS[name]
+  if (kind !== ON_BY_DEFAULT) return [flag(name, help)]
+  return [flag(name).hideHelp(), new Option(`--no-${dashed(name)}`, `turn off the default that ${help ?? usual}`)]
 }
 
 /** Returns the flag of one option. A command that borrows it may give its own help. */

@@ -4,7 +4,7 @@ import { rowsIn } from '../../core/option-rows.ts'
 import { CLUSTER_KEYS } from '../../fixture/api.ts'
 import type { Ended } from './ended.ts'
 import { addMachineOptions } from './machine-options.ts'
-import { flag } from './table-options.ts'
+import { flagsOf } from './table-options.ts'
 
 export function addUp(program: Command, ended: Ended): void {
   const command = program
@@ -17,7 +17,8 @@ export function addUp(program: Command, ended: Ended): void {
     .option('--uses <faults>', 'faults of disks and clocks to start the nodes for, such as power,wall-jump')
     .option('--json', 'answer each line with one line of JSON, and keep the cluster after an error')
   for (const { name, key } of rowsIn('run'))
-    if (CLUSTER_KEYS.some((each) => each === key)) command.addOption(flag(name).hideHelp(name === 'system'))
+    if (CLUSTER_KEYS.some((each) => each === key))
+      for (const each of flagsOf(name)) command.addOption(each.hideHelp(each.hidden || name === 'system'))
   addMachineOptions(command)
   command.action(async (system, options) =>
     ended(await (await import('../commands/up.ts')).up({ ...options, ...(system && { system }) })),

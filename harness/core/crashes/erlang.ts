@@ -1,19 +1,28 @@
 /** Reads the reports of Erlang's logger, in its forms of one line and of many, and those that Elixir translates. */
 import { isAtom, listItems, type PrintedTerm, parseTerm, tupleItems } from './erlang-term.ts'
-import { anyOf, type CrashReader, type CrashReport, type Lines, linesWhile } from './report.ts'
+import { expectedKind } from './expected.ts'
+import { anyOf, type CrashReader, type CrashReport, findLine, LINES_BEFORE, type Lines, linesWhile } from './report.ts'
 
 const FULL = /\bcrasher:|CRASH REPORT Process /
-const SUMMARY = /\*\* Reason for termination ==?/
+const SUMMARY = /\*\* Reason for termination ==?|(?:Generic server|State machine) .{1,200}? terminating\. Reason:/
 const WITHOUT_SUPERVISOR = /Error in process <.*with exit value:|init terminating in do_boot"?,|escript: (?=exception)/
+/** A manager of events survives its handler, so no full report follows. */
+const HANDLER = /\*\* Reason ==|Generic event handler .{1,200}? crashed\. .*?\. Reason:/
+const FAILED_BOOT = /Runtime terminating during boot \(/
+/** If an application has failed to start, its own report has the reason, and the end of the runtime is no further crash. */
+const FAILED_APPLICATION = /BOOT FAILED|Kernel pid terminated|[Aa]pplication:? \S+ exited|during boot \(terminating\)/
 const FAILED_START = /Exception during startup:/
-const OPENING = anyOf(FULL, SUMMARY, WITHOUT_SUPERVISOR, FAILED_START)
+const OPENING = anyOf(FULL, SUMMARY, WITHOUT_SUPERVISOR, HANDLER, FAILED_BOOT, FAILED_START)
 /** The rest of a full report describes the process, and may mention any error. */
 const AFTER_REASON = / ancestors: /
 
-/** erl_error.erl turns these errors into sentences. The value that caused the error follows its sentence. */
+/** erl_error.erl and lager turn these errors into sentences. The value that caused the error follows its sentence. */
 const SENTENCES: { readonly [sentence: string]: string } = {
   'no function clause matching': 'function_clause',
   'no match of right hand side value': 'badmatch',
+  'no match of right hand value': 'badmatch',
+  'no else clause matching': 'else_clause',
+  'no such process or port': 'noproc',
   'no case clause matching': 'case_clause',
   'no try clause matching': 'try_clause',
   'no true branch found': 'if_clause',
@@ -29,13 +38,15 @@ const SENTENCES: { readonly [sentence: string]: string } = {
   'a system limit': 'system_limit',
 }
 const MISTAKES = /^(function_clause|if_clause|undef|bad(arith|key|map|fun|arity|record))$/
+/** By OTP's convention, a process that ends with one of these was meant to end, as when its client has left. */
+const ORDERLY = /^(normal|shutdown)$/
 /** These atoms wrap an error without saying what it is. */
 const WRAPPERS = /^(error|exit|throw|exception|'EXIT'|badrpc|nocatch|aborted)$/
 /** A summary has these words where the full report has `undef`. */
 const NO_SUCH_FUNCTION = /^'(function not exported|module could not be loaded)'$/
 /** These errors carry any value at all. */
 const FAILED_MATCHES =
-  /^(badmatch|bad_generator|case_clause|try_clause|bad_return_value|bad_return_from_state_function)$/
+  /^(badmatch|bad_generator|case_clause|else_clause|try_clause|bad_return_value|bad_return_from_state_function)$/
 /** The stack of these errors has only OTP's own loop, so the value that the callback returned must tell them apart. */
 const BAD_RETURNS = /^bad_return_(value|from_state_function)$/
 /** A reason names its error first. Later atoms belong to a state or a request. */
@@ -51,6 +62,7 @@ export const erlang: CrashReader = {
   opening: OPENING,
   read(lines) {
     const first = lines(0) as string
+    if (FAILED_BOOT.test(first) && findLine(lines, FAILED_APPLICATION, 0, -LINES_BEFORE) !== undefined) return undefined
     const { text, to } = textOf(lines)
     if (FAILED_START.test(first)) {
       const frames = (text.match(FUNCTION_OF_START) ?? []).map(plainFunction)
@@ -91,7 +103,7 @@ function textOf(lines: Lines): { readonly text: string; readonly to: number } {
   return { text, to: parts.length - 1 }
 }
 
-function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reason'> {
+function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reason' | 'isHandled'> {
   const [sentence = '', named] = Object.entries(SENTENCES).find(([each]) => text.startsWith(each)) ?? []
   const term = parseTerm(text.slice(sentence.length).replace(/^:/, ''))
   // A process that dies of another one's error has that error and its stack inside its own reason.
@@ -103,10 +115,12 @@ function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reaso
   // A state machine prints its stack apart from its reason.
   const apart = framesIn(parseTerm(/\*\* Stacktrace = \*\* (.*)/.exec(text)?.[1] ?? ''))
   const printed = [...text.matchAll(FUNCTION)].map(([, name = '']) => name)
+  const reason = MISTAKES.test(error) ? undefined : [error, ...details].join(': ')
   return {
     error: BAD_RETURNS.test(error) && details.length > 0 ? `${error} (${details[0]})` : error,
     frames: (origin?.frames ?? [...apart, ...printed]).map(plainFunction),
-    reason: MISTAKES.test(error) ? undefined : [error, ...details].join(': '),
+    reason,
+    isHandled: ORDERLY.test(error) && expectedKind(reason ?? '') !== 'io',
   }
 }
 

@@ -1,12 +1,25 @@
-/** Tells the errors that a server must expect under faults from its programming errors. */
+/** Sorts the errors that a fault can cause into kinds. Whether such a fault came is for the caller to decide. */
 
-import type { ExpectedKind } from '../crash.ts'
 import { anyOf } from './report.ts'
 
 export const DISK_ERROR: RegExp = /\be(io|nospc|rofs|dquot)\b|input\/output error|no space left|read-only file system/i
 
-/** A word counts only in these phrases, so that "invalid election timeout" and "send on closed channel" remain crashes. */
-const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
+export type ErrorKind = 'io' | 'connection' | 'timeout' | 'shutdown' | 'killed'
+
+/** The first match decides. A word counts only in these phrases, so that "invalid election timeout" and "send on closed channel" remain crashes. */
+const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
+  ['killed', [/^sigkill$/]],
+  // A socket of Unix has a file's name, and is missing while its server is.
+  ['connection', [/connect e(noent|acces)\b|dial unix /]],
+  [
+    'io',
+    [
+      DISK_ERROR,
+      /\be(noent|acces|notdir|isdir|[mn]file|fbig)\b|no such file|quota exceeded|premature_eof/,
+      /\b(filenotfound|nosuchfile|filesystem|filealreadyexists|notdirectory|directorynotempty|syncfailed)(exception|error)\b/,
+      /\bfile\.accessdeniedexception|\b(file|snapshot|segment|wal|journal)\b.*: eof$/,
+    ],
+  ],
   [
     'timeout',
     [
@@ -20,6 +33,7 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
       /\be(conn(refused|reset|aborted)|pipe|notconn|host(unreach|down)|net(unreach|down)|notfound|ai_again)\b/,
       /connection[ _]?(was |is )?(refused|reset|closed|lost|loss|aborted|terminated)|(lost|closed)( network)? connection/,
       /broken ?pipe|no route to host|is unreachable|no such host|socket (hang up|(is )?closed)|(server|peer|was|is|got) ?disconnected/,
+      /(^|: )on a socket|endpoint is not connected|(asynchronousclose|unresolvedaddress)exception/,
       /connection to .{1,100} failed|closed the connection|incompleteread|maxretriesperrequest/,
       /(socket|disconnect|connect(ion)?|network|unknownhost|closedchannel|endofstream|cancelledkey)(exception|error)/,
       /(^|: )((tcp_|ssl_|socket_)?closed|nodedown|noconnect(ion)?|\w+_unavailable|noproc|nxdomain|disconnected|eof)($|:)/,
@@ -28,13 +42,10 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
   [
     'io',
     [
-      DISK_ERROR,
-      /\be(noent|acces|[mn]file|fbig)\b/,
-      /\bi\/?o error|no such file|quota exceeded/,
       // The kernel reports an error in a mapped file by this signal, which the JVM turns into such a message.
       /\bsigbus\b|fault occurred in an? (recent )?unsafe memory access/,
-      /premature_eof|too many open files|permission denied|\bos \{ code|\bos error \d/,
-      /\b(io|os|eof|uncheckedio|filenotfound|nosuchfile|filesystem|syncfailed)(exception|error)\b/,
+      /\bi\/?o error|too many open files|permission denied|\bos \{ code|\bos error \d/,
+      /\b(io|os|eof|uncheckedio)(exception|error)\b/,
     ],
   ],
   [
@@ -42,14 +53,14 @@ const PHRASES: readonly (readonly [ExpectedKind, readonly RegExp[]])[] = [
     [
       /(^|: )(shutdown|killed|normal|notalive|reached_max_restart_intensity)($|:)|(is|was|been) (shutting|shut) ?down/,
       /shutdown in progress|server is stopping|context canceled/,
-      /(interrupted|cancellation|cancelled|shutdown|rejectedexecution|abort)(exception|error)|keyboardinterrupt|systemexit/,
+      /(interrupted|closedbyinterrupt|cancellation|cancelled|shutdown|rejectedexecution|abort)(exception|error)|keyboardinterrupt|systemexit/,
     ],
   ],
 ]
 
 const PATTERNS = PHRASES.map(([kind, all]) => [kind, new RegExp(anyOf(...all), 'i')] as const)
 
-/** Returns the kind of an expected error, or undefined if the reason is none of them. */
-export function expectedKind(reason: string): ExpectedKind | undefined {
+/** Returns undefined if no fault explains such a reason. */
+export function expectedKind(reason: string): ErrorKind | undefined {
   return PATTERNS.find(([, pattern]) => pattern.test(reason))?.[0]
 }

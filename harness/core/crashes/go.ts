@@ -1,8 +1,9 @@
 /** Reads the panics and fatal errors of Go, and the reports of its race detector. */
+import { fixedWords } from './fixed-words.ts'
 import {
   type CrashReader,
+  type CrashReport,
   findLine,
-  fixedWords,
   LINES_BEFORE,
   type Lines,
   linesWhile,
@@ -16,7 +17,7 @@ const PLACE = /^\s+\S+\.(go|s):\d+/
 const LOGGER = /^(go\.uber\.org\/zap|github\.com\/(sirupsen\/logrus|rs\/zerolog))/
 const LIBRARY =
   /^(panic$|(runtime|internal|log|sync|reflect|testing)[./]|go\.uber\.org\/zap|.*\/(logrus|zerolog|klog)\b|.*\.(Panic|Fatal)(f|ln)?$)/
-const LOGGED_PANIC = /"panic"|level=panic|\tPANIC\t/
+const LOGGED_PANIC = /"(panic|critical)"|level=panic|\tPANIC\t/
 /** The runtime itself panics with these messages. */
 const MISTAKES = /runtime error: |interface conversion: |(of|on) (closed|nil) channel|in nil map|^sync: /
 /** The stack follows within this many lines, since a message may have several. */
@@ -40,16 +41,26 @@ export const go: CrashReader = {
       / \[recovered.*/,
       '',
     )
-    const isMistake = MISTAKES.test(message) || (whole !== undefined && !first.startsWith('panic'))
-    const kind = /runtime error: (.*)/.exec(message)?.[1] ?? (message.split(': ')[0] as string)
-    return {
-      error: fixedWords(kind.replace('invalid memory address or ', '')),
-      frames: goFrames(calls.slice(calls.lastIndexOf('panic') + 1)),
-      reason: /^\[signal SIGBUS/.test(lines(1) ?? '') ? 'SIGBUS' : isMistake ? undefined : message,
-      from: 0,
-      to,
-    }
+    const panic = goPanic(message, calls)
+    const reason = whole === undefined || first.startsWith('panic') ? panic.reason : undefined
+    return { ...panic, reason: /^\[signal SIGBUS/.test(lines(1) ?? '') ? 'SIGBUS' : reason, from: 0, to }
   },
+}
+
+/** The calls above the last panic are those of its handlers. */
+export function goPanic(message: string, calls: readonly string[]): Pick<CrashReport, 'error' | 'frames' | 'reason'> {
+  const kind = /runtime error: (.*)/.exec(message)?.[1] ?? (message.split(': ')[0] as string)
+  return {
+    error: fixedWords(kind.replace('invalid memory address or ', '')),
+    frames: goFrames(calls.slice(calls.lastIndexOf('panic') + 1)),
+    reason: MISTAKES.test(message) ? undefined : message,
+  }
+}
+
+/** Returns the functions of a stack that the runtime has printed with their arguments, or zap without them. */
+export function goCalls(stack: string): readonly string[] {
+  const calls = stack.split('\n').flatMap((line) => CALL.exec(line)?.[1] ?? /^\S+$/.exec(line)?.[0] ?? [])
+  return calls.map((call) => (call === 'runtime.gopanic' ? 'panic' : call))
 }
 
 /** The logged panic of the server's previous life has its own stack between it and this one. */

@@ -22,6 +22,11 @@ const MISTAKES = anyOf(
 )
 /** These mostly mean a programming error, but their message may name a lost connection or a shutdown. */
 const LIKELY_MISTAKES = /^java\.lang\.((Runtime|Illegal\w+|UnsupportedOperation|NumberFormat)Exception|InternalError)$/
+/** These classes do not say whether a file or a socket has failed, so the top frames must. */
+const OF_ANY_STREAM = /^java\.io\.(IO|EOF)Exception$/
+const STREAM_FRAMES = 8
+const OF_SOCKET = /socket|\.net\.|network|netty|cnxn|connection|http|rpc/i
+const OF_FILE = /File|Log(?!g|in)|Segment|Snap|Wal|WAL|Journal|Disk|Stor|Index|Checkpoint|[Rr]ecover|[Rr]eplay|\.load/
 /** The log message above an exception may have this many lines. */
 const MESSAGE_LINES = 3
 
@@ -54,17 +59,24 @@ export const jvm: CrashReader = {
       error: root.type.slice(root.type.lastIndexOf('.') + 1),
       frames: withoutLibrary(root.frames, LIBRARY).map((frame) => frame.split('.').slice(-2).join('.')),
       process: head.process,
-      reason: isMistake
-        ? undefined
-        : chain
-            .filter(({ isSuppressed }) => !isSuppressed)
-            .flatMap(({ type, message }) => [type, message])
-            .join(': '),
+      reason: isMistake ? undefined : reasonOf(chain, root),
       isHandled: isHandled && !isMistake && !LIKELY_MISTAKES.test(root.type),
       from: head.process === undefined && levelOf(lines(head.from - 1) ?? '') ? head.from - 1 : head.from,
       to,
     }
   },
+}
+
+function reasonOf(chain: readonly Thrown[], root: Thrown): string {
+  const said = chain.filter(({ isSuppressed }) => !isSuppressed).flatMap(({ type, message }) => [type, message])
+  return [...said, ...(isOfSocket(root) ? ['on a socket'] : [])].join(': ')
+}
+
+/** The innermost frame that names either decides. A stream that just ends is mostly a peer's, unless something names a file. */
+function isOfSocket({ type, message, frames }: Thrown): boolean {
+  if (!OF_ANY_STREAM.test(type)) return false
+  const telling = frames.slice(0, STREAM_FRAMES).find((frame) => OF_SOCKET.test(frame) || OF_FILE.test(frame))
+  return telling === undefined ? type.includes('EOF') && message === '' : OF_SOCKET.test(telling)
 }
 
 /** Finds the exception above the first frame. Its message may have several lines. */

@@ -5,7 +5,7 @@ export type LogLevel = 'fatal' | 'error' | 'lower'
 /** A level stands near the start of its line. A later one is a word of the message. */
 const REACH = 160
 const LEVEL =
-  /(?<![\w.=-])(?:(FATAL|PANIC|FTL)|(ERROR|SEVERE|ERR)|TRACE|DEBUG|FINE|INFO|NOTICE|LOG|WARN|WARNING|DBG|INF|WRN|debug|info|warn)(?![\w.=-])/
+  /(?<![\w.=-])(?:(FATAL|PANIC|CRITICAL|FTL)|(ERROR|SEVERE|ERR)|TRACE|DEBUG|FINE|INFO|NOTICE|LOG|WARN|WARNING|DBG|INF|WRN|debug|info|warn)(?![\w.=-])/
 
 /** Returns the level, and the rest of the line. */
 export function levelOf(line: string): { readonly level: LogLevel; readonly rest: string } | undefined {

@@ -1,25 +1,19 @@
 /** Reads what C and C++ print before they abort: failed assertions, the reports of sanitizers, and those of the C and C++ libraries. */
-import {
-  anyOf,
-  type CrashReader,
-  type CrashReport,
-  fileName,
-  findLine,
-  fixedWords,
-  linesWhile,
-  withoutLibrary,
-} from './report.ts'
+import { fixedWords } from './fixed-words.ts'
+import { anyOf, type CrashReader, type CrashReport, fileName, findLine, linesWhile, withoutLibrary } from './report.ts'
 
 /** glibc and libstdc++ put the place before the test, and musl puts it after the test. */
 const GLIBC = /^(.*?): Assertion [`'](.*)' failed\.$/
 const MUSL = /^Assertion failed: (.*) \(([^\s:]+): (.*): \d+\)$/
+const INSIDE_GLIBC = /^Fatal glibc error: ([^\s:]+):\d+ \((\w+)\): assertion failed: (.*)/
 /** Many servers have an assertion of their own. These words begin what it prints. */
 const OWN_ASSERTION = /(?:Assert failure|ASSERTION FAILED|TRAP: [Ff]ailed ?Assert(?:ion)?)\b[:\s=]*(.*)/
 /** The patterns would take long on a line that is much longer than any assertion. */
 const ASSERTION_LENGTH = 1_000
 
 export const assertion: CrashReader = {
-  opening: /Assertion (?:[`']|failed: )|Assert failure: |ASSERTION FAILED ==|TRAP: [Ff]ailed ?Assert/,
+  opening:
+    /Assertion (?:[`']|failed: )|Assert failure: |ASSERTION FAILED ==|TRAP: [Ff]ailed ?Assert|^Fatal glibc error: /,
   read(lines) {
     const line = (lines(0) as string).slice(-ASSERTION_LENGTH)
     const found = (test: string, frames: readonly string[], to = 0): CrashReport => ({
@@ -34,6 +28,8 @@ export const assertion: CrashReader = {
     const [, muslTest, muslFile, muslName] = MUSL.exec(line) ?? []
     if (muslTest && muslFile && muslName)
       return found(muslTest, [`${plainFunction(muslName)} of ${fileName(muslFile)}`])
+    const [, ownFile, ownName, ownTest] = INSIDE_GLIBC.exec(line) ?? []
+    if (ownTest) return found(ownTest, [`${ownName} of ${fileName(ownFile as string)}`])
     const said = OWN_ASSERTION.exec(lines(0) as string)?.[1]
     if (said === undefined) return undefined
     const text = (said || (lines(1) ?? '')).slice(0, ASSERTION_LENGTH)
@@ -88,7 +84,7 @@ export const sanitizer: CrashReader = {
 const ABORT = anyOf(
   /^(?:Segmentation fault|terminate called |pure virtual method|libc\+\+abi: terminating)/,
   /^(?:\*\*\* [a-z ]+ detected \*\*\*|(?:free|malloc|realloc|munmap_chunk)\(\): )/,
-  /^(?:double free or corruption|corrupted (?:size|double-linked))/,
+  /^(?:double free or corruption|corrupted (?:size|double-linked)|Fatal glibc error: |Fatal error: glibc )/,
 )
 
 export const abort: CrashReader = {
@@ -102,5 +98,15 @@ export const abort: CrashReader = {
     // No stack is printed, so only the message tells two such exceptions apart.
     const error = message === '' ? type : `${type}: ${fixedWords(message.split(': ')[0] as string)}`
     return { error, frames: [], reason: `${type}: ${message}`, from: 0, to: what === undefined ? 0 : 1 }
+  },
+}
+
+/** Redis and Valkey end with this line where they have no test to assert. */
+export const redisPanic: CrashReader = {
+  opening: /Guru Meditation: /,
+  read(lines) {
+    const [, message, file] = /Guru Meditation: (.*) #(\S+):\d+$/.exec(lines(0) as string) ?? []
+    if (message === undefined || file === undefined) return undefined
+    return { error: fixedWords(message), frames: [fileName(file)], reason: message, from: 0, to: 0 }
   },
 }

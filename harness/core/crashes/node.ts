@@ -1,10 +1,15 @@
 /** Reads the stack traces of Node, whether an error ended the process or was logged. */
+
+import { fixedWords } from './fixed-words.ts'
 import { levelOf } from './level.ts'
-import { type CrashReader, fileName, findLine, fixedWords, LINES_BEFORE, linesWhile, withoutLibrary } from './report.ts'
+import { type CrashReader, fileName, findLine, LINES_BEFORE, type Lines, linesWhile, withoutLibrary } from './report.ts'
 
 /** A word such as `new` may stand before the function. */
 const FRAME = /^\s+at (?:[a-z]+ (?!\())?(?:(.+?) \(([^()]*)\)|(\S+:\d+:\d+))(?: \{|,)?$/
 const ERROR = /(?:^|\s)((?:[A-Z]\w*)?(?:Error|Exception))(?: \[(\w+)\])?(?:: (.*)|$)/
+/** A class of errors may have any name. `console.trace` prints a stack under the name Trace. */
+const OWN_CLASS = /(?:^|\s)(?!Trace\b)([A-Z][a-z]\w*)(?: \[(\w+)\])?(?:: (.*)|$)/
+const SCRIPT = /\.[cm]?[jt]sx?:\d|node:|\[eval\]/
 /** Node prints the properties of an error below its stack, and among them its cause. */
 const DETAIL = /^\s+(?:\[cause\]:|cause:|code:|(?:[A-Z]\w*)?Error:) (.*)/
 const MISTAKES = /^(Type|Range|Reference|Assertion)Error$/
@@ -15,10 +20,9 @@ export const node: CrashReader = {
   opening: /^\s+at \S.*(?: \(|:\d+$)|^\s+at \S+:\d+ \{$/,
   read(lines) {
     if (!FRAME.test(lines(0) as string)) return undefined
-    const from = findLine(lines, new RegExp(`${ERROR.source}|^\\s+at `), -1, -LINES_BEFORE)
-    const head = from === undefined ? '' : (lines(from) as string)
-    const [, type, code = '', message = ''] = ERROR.exec(head) ?? []
-    if (from === undefined || type === undefined) return undefined
+    const { from, said } = headOf(lines)
+    const [, type, code = '', message = ''] = said ?? []
+    if (type === undefined) return undefined
     const stack = linesWhile(lines, 0, (line) => FRAME.test(line), {
       test: (line) => ERROR.test(line) || DETAIL.test(line),
     })
@@ -33,11 +37,19 @@ export const node: CrashReader = {
       error: type === 'Error' ? fixedWords(message.split(': ')[0] as string) : type,
       frames: withoutLibrary(frames, /\bnode:|<anonymous>$/),
       reason: isMistake ? undefined : [type, code, message, ...details].join(': '),
-      isHandled: !isMistake && isBelowError(head, lines(from - 1) ?? ''),
+      isHandled: !isMistake && isBelowError(lines(from) as string, lines(from - 1) ?? ''),
       from,
       to,
     }
   },
+}
+
+/** Finds the error above the first frame. Its message may have several lines, if the name of its class shows where it begins. */
+function headOf(lines: Lines): { readonly from: number; readonly said: RegExpExecArray | null } {
+  const from = findLine(lines, new RegExp(`${ERROR.source}|^\\s+at `), -1, -LINES_BEFORE) ?? -1
+  const said = ERROR.exec(lines(from) ?? '')
+  if (said !== null || !SCRIPT.test(lines(0) as string) || FRAME.test(lines(-1) ?? '')) return { from, said }
+  return { from: -1, said: OWN_CLASS.exec(lines(-1) ?? '') }
 }
 
 /** An error that ends the process has no level, and neither has the line above it. A line of JSON is unpacked with its level first. */

@@ -1,14 +1,6 @@
 /** Reads the tracebacks of Python, and the report that it prints when it dies itself. */
-import {
-  anyOf,
-  type CrashReader,
-  fileName,
-  findLine,
-  fixedWords,
-  type Lines,
-  linesWhile,
-  withoutLibrary,
-} from './report.ts'
+import { fixedWords } from './fixed-words.ts'
+import { anyOf, type CrashReader, fileName, findLine, type Lines, linesWhile, withoutLibrary } from './report.ts'
 
 const TRACEBACK = /Traceback \(most recent call last\):$/
 const FRAME = /^\s+File "(.*)", line \d+,? in (\S+)/

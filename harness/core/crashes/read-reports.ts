@@ -1,15 +1,16 @@
 /** Finds the crash reports among the lines of a log. It keeps only the lines within a reader's reach, so a log may have any size. */
 
+import { outOfMemory, signal } from './deaths.ts'
 import { elixir, erlang } from './erlang.ts'
 import { DISK_ERROR } from './expected.ts'
 import { go, goRace } from './go.ts'
 import { jvm, jvmItself } from './jvm.ts'
-import { abort, assertion, sanitizer } from './native.ts'
+import { abort, assertion, redisPanic, sanitizer } from './native.ts'
 import { node, nodeItself } from './node.ts'
 import { python, pythonItself } from './python.ts'
 import { anyOf, type CrashReader, type CrashReport, LINES_AFTER, LINES_BEFORE, type Lines } from './report.ts'
 import { rust } from './rust.ts'
-import { fatalLine, fieldOf, PACKED_REPORT, unpacked } from './structured.ts'
+import { fatalLine, fieldOf, PACKED_REPORT, recoveredPanic, unpacked } from './structured.ts'
 
 /** `stamp` is the container engine's timestamp, or empty. `number` counts from 1. */
 export type StampedLine = { readonly stamp: string; readonly text: string; readonly number: number }
@@ -31,9 +32,9 @@ const packed: CrashReader = {
 
 const RUNTIMES = setOf(
   [erlang, elixir, jvm, jvmItself, node, nodeItself, python, pythonItself],
-  [go, goRace, rust, assertion, sanitizer, abort],
+  [go, goRace, rust, assertion, sanitizer, abort, redisPanic, outOfMemory],
 )
-const ALL = setOf([packed], RUNTIMES.readers, [fatalLine])
+const ALL = setOf([packed], RUNTIMES.readers, [fatalLine, recoveredPanic, signal])
 
 /** `openings` spares most lines the tests of the single readers. */
 type Readers = { readonly readers: readonly CrashReader[]; readonly openings: RegExp }

@@ -1,5 +1,4 @@
 /** What the readers of the runtimes have in common: the lines that they see, and the report that they return. */
-import { kindOfLine } from '../plan/line-kinds.ts'
 
 /** A reader sees this many lines before and after the one at which it was called. Erlang prints a large argument over many lines. */
 export const LINES_BEFORE = 30
@@ -20,7 +19,7 @@ export type CrashReport = {
    * programming error whatever its message says, as a nil pointer is.
    */
   readonly reason?: string | undefined
-  /** The server caught an exception of its own, and shows that it expected it. */
+  /** The server caught an exception of its own or ended a process on purpose, and shows that it expected this. */
   readonly isHandled?: boolean
   /** The offsets of the report's first and last line. */
   readonly from: number
@@ -66,11 +65,6 @@ export function findLine(lines: Lines, pattern: RegExp, from: number, to: number
   const step = to < from ? -1 : 1
   for (let at = from; at !== to + step; at += step) if (pattern.test(lines(at) ?? '')) return at
   return undefined
-}
-
-/** Returns the words of a message that are the same each time, for errors that have no type. */
-export function fixedWords(message: string): string {
-  return kindOfLine(message.trim())?.name ?? 'an error without words'
 }
 
 /** The frames of a runtime's own library seldom tell where the mistake is, so they count only if there are no others. */

@@ -1,5 +1,6 @@
 /** Reads the panics of Rust. Most have no backtrace, so the place in the source stands for the stack. */
-import { type CrashReader, fixedWords } from './report.ts'
+import { fixedWords } from './fixed-words.ts'
+import type { CrashReader } from './report.ts'
 
 const THREAD = /thread '([^']*)'(?: \(\d+\))? /
 /** Until Rust 1.72, the message stood before the place. From then on it has the next line. */
@@ -8,11 +9,10 @@ const MISTAKES =
   /^(assertion |index out of bounds|range (start|end) index|attempt to |called `Option::|internal error|not (yet )?implemented)/
 
 export const rust: CrashReader = {
-  opening: /panicked at |has overflowed its stack$|^memory allocation of \d+ bytes failed/,
+  opening: /panicked at |has overflowed its stack$/,
   read(lines) {
     const first = lines(0) as string
     const process = THREAD.exec(first)?.[1]
-    if (first.startsWith('memory')) return { error: 'out of memory', frames: [], from: 0, to: 0 }
     if (first.endsWith('its stack')) return { error: 'stack overflow', frames: [], process, from: 0, to: 0 }
     const [, before, place, after] = PANIC.exec(first) ?? []
     const old = /panicked at '(.*)/.exec(first)?.[1]

@@ -9,7 +9,7 @@ export const attemptSchema = v.strictObject({
   format: v.literal(SCRIPT_RECORD_FORMAT),
   ...v.pick(scenarioSchema, ['plugins', 'system', 'version', 'image', 'sameImages', 'settings', 'nodes', 'limits'])
     .entries,
-  ...v.pick(scenarioSchema, ['roles', 'attached', 'configuration', 'failsOnCrash']).entries,
+  ...v.pick(scenarioSchema, ['roles', 'attached', 'configuration', 'failsOnCrash', 'known']).entries,
   scenario: v.string(),
   form: v.string(),
   load: v.optional(v.pick(scenarioSchema, ['workload', 'rate', 'concurrency'])),

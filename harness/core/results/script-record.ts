@@ -60,8 +60,10 @@ export type AttemptSpec = {
   readonly weakReads?: true
   /** How long a connected majority may commit no write, if the user has chosen that. */
   readonly recoveryMs?: number
-  /** If set, a crash in a server's log makes the verdict unknown. */
-  readonly failsOnCrash?: true
+  /** Unless this is false, a crash in a server's log makes the verdict unknown. */
+  readonly failsOnCrash?: boolean
+  /** The crashes and other findings with which the attempt still passes, each with the user's reason. */
+  readonly known?: { readonly [finding: string]: string }
   /** What the user accepts, which is then only a warning. */
   readonly accept?: Accepted
   /** The stalls that earlier attempts of the same command have found. This attempt does not wait them out again. */

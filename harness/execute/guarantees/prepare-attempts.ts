@@ -11,10 +11,12 @@ import type { System } from '../../contracts/system.ts'
 import { optionsOfRun, type Workload, workloadFor } from '../../contracts/workload.ts'
 import { DEFAULTS } from '../../core/defaults.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
+import { checkKnown } from '../../core/known-option.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { readOption } from '../../core/option-rows.ts'
 import { USERS_CLUSTER } from '../../core/options.ts'
 import { flagsText, quoted, storedOptions } from '../../core/replay-command.ts'
+import { onlyFindings } from '../../core/results/known.ts'
 import { type AttemptSpec, SCRIPT_RECORD_FORMAT, STALLED } from '../../core/results/script-record.ts'
 import { nodesWithClients } from '../../core/roles.ts'
 import type { UserCode } from '../../plugins/import-plugin.ts'
@@ -159,12 +161,13 @@ export function prepareAgain(stored: AttemptSpec, ownSystems: readonly System[])
   }
   const [prepared] = prepareAttempts([`${stored.scenario}:${stored.form}`], { ...options, ...cluster }, seed)
   invariant(prepared !== undefined, 'a named form is prepared or refused')
-  const { limits, load, recoveryMs, failsOnCrash, accept, attempt } = stored
+  const { limits, load, recoveryMs, failsOnCrash, known, accept, attempt } = stored
   const kept = {
     ...(limits && { limits }),
     ...(load && { load }),
     ...(recoveryMs && { recoveryMs }),
-    ...(failsOnCrash && { failsOnCrash }),
+    ...(failsOnCrash !== undefined && { failsOnCrash }),
+    ...(known && { known }),
     ...(accept && { accept }),
   }
   return { ...prepared, spec: { ...prepared.spec, ...kept, attempt } }
@@ -211,6 +214,12 @@ function choicesOf(
   return runs
 }
 
+function toleratedBy(options: ScriptOptions): Pick<AttemptSpec, 'failsOnCrash' | 'known'> {
+  const [failsOnCrash, known] = [readOption(options, 'failOnCrash'), readOption(options, 'known')]
+  checkKnown({ ...options, known })
+  return { ...(failsOnCrash !== undefined && { failsOnCrash }), ...(known && { known: onlyFindings(known) }) }
+}
+
 function prepareAttempt(
   tested: FormSubject,
   { scenario, form }: Chosen,
@@ -250,7 +259,7 @@ function prepareAttempt(
     ...(system.runtime === 'sim' && system.raft && { monitors: true }),
     ...(options.weakReads && { weakReads: true }),
     ...(recoveryMs && { recoveryMs }),
-    ...(options.failOnCrash && { failsOnCrash: true }),
+    ...toleratedBy(options),
     ...(accept && { accept }),
     attempt: 1,
   }

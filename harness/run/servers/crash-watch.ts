@@ -1,16 +1,15 @@
 /** Reads the saved logs of a real cluster for crash reports. Tests may share a cluster, so each reading continues after the last one. */
-import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { CRASH, CRASHES_MAX, type Crash, type Crashes, type ExpectedKind, whatCrashed } from '../../core/crash.ts'
 import { expectedKind } from '../../core/crashes/expected.ts'
 import { type FoundReport, readReports, type StampedLine } from '../../core/crashes/read-reports.ts'
 import { CrashTally, type Sighted } from '../../core/crashes/tally.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { messageOf } from '../../core/errors.ts'
-import type { FaultPhaseValue } from '../../core/history/op.ts'
 import { type LogPattern, regExpOf } from '../../core/log-pattern.ts'
 import type { NodeRole } from '../../core/roles.ts'
 import { linesOfLog } from '../store/log-file.ts'
 import type { WatchedServers } from './applications.ts'
+import { type Absence, CrashCauses } from './crash-causes.ts'
 
 export type CrashFindings = { readonly crashes?: Crashes | undefined; readonly doubts: readonly Doubt[] }
 
@@ -25,37 +24,29 @@ type Reading = {
 const OF_PATTERN = "Look for the cause in that server's log. If such a line is harmless, list it under `logs.ignore`"
 
 export class CrashWatch {
+  /** The caller reports here what it does to the cluster. */
+  readonly causes: CrashCauses = new CrashCauses()
   readonly #subject: WatchedServers
   readonly #nodes: readonly string[]
   #linesRead = new Map<string, number>()
   #linesReadBefore = new Map<string, number>()
-  /** When each fault beyond the promises was due. It may act before it is recorded as applied. */
-  readonly #dueNs = new Map<number, number>()
-  /** When the first such fault was due: in the present history, and on the wall clock once a reading has related the two. */
-  #beyondPromisesNs = Infinity
-  #beyondPromisesMs = Infinity
 
   constructor(subject: WatchedServers, nodes: readonly string[]) {
     this.#subject = subject
     this.#nodes = nodes
   }
 
-  noteFault(family: FaultFamily | undefined, { fault, phase }: FaultPhaseValue, timeNs: number): void {
-    if (family?.beyondPromises !== true) return
-    if (phase === 'planned') this.#dueNs.set(fault, timeNs)
-    if (phase === 'applied') this.#beyondPromisesNs = Math.min(this.#beyondPromisesNs, this.#dueNs.get(fault) ?? timeNs)
-  }
-
   /**
    * `folder` has each node's log as NODE/server.log, and `zeroAt` is the wall clock time at which the history began. With
    * `whyUnsaved`, the logs may be incomplete.
    */
-  read(folder: string, zeroAt: string | undefined, whyUnsaved?: string): CrashFindings {
+  read(folder: string, zeroAt: string | undefined, whyUnsaved?: string, exits: readonly Absence[] = []): CrashFindings {
     const { scenario, system } = this.#subject
+    // Servers outside containers have no logs that ordeal could read.
+    const failsOnCrash = scenario.failsOnCrash ?? scenario.attached?.servers === undefined
     const tally = new CrashTally()
     const zeroMs = Date.parse(zeroAt ?? '')
-    this.#beyondPromisesMs = Math.min(this.#beyondPromisesMs, zeroMs + this.#beyondPromisesNs / 1e6)
-    this.#beyondPromisesNs = Infinity
+    this.causes.settle(zeroMs, exits)
     this.#linesReadBefore = new Map(this.#linesRead)
     const unread = new Set<string>()
     for (const [index, node] of this.#nodes.entries()) {
@@ -64,7 +55,7 @@ export class CrashWatch {
       const rules = [system?.logs, role?.logs]
       const fail = new Map(rules.flatMap((each) => each?.fail ?? []).map((given) => [given, regExpOf(given)]))
       const ignore = rules.flatMap((each) => each?.ignore ?? []).map(regExpOf)
-      const isNeeded = scenario.failsOnCrash || fail.size > 0
+      const isNeeded = failsOnCrash || fail.size > 0
       if (isNeeded && whyUnsaved !== undefined) unread.add(whyUnsaved)
       try {
         const log = linesOfLog(folder, node)
@@ -78,7 +69,7 @@ export class CrashWatch {
     const missing = [...unread].map((why) =>
       because('missing-evidence', `a crash may be in a log that was not read (${why})`),
     )
-    return { crashes, doubts: [...doubtsOf(crashes, scenario.failsOnCrash === true), ...missing] }
+    return { crashes, doubts: [...doubtsOf(crashes, failsOnCrash), ...missing] }
   }
 
   /** Leaves the lines of the last reading to the next one too, because nobody has judged them. */
@@ -88,8 +79,9 @@ export class CrashWatch {
 
   #readLog(log: Iterable<StampedLine>, reading: Reading, tally: CrashTally): void {
     const observed = this.#subject.system?.isCrashOfObservation
-    const add = (sighted: Sighted, stamp: string, expected?: ExpectedKind): void => {
-      const excuse = this.#excuseOf(sighted, stamp, reading, expected)
+    const add = (sighted: Sighted, expected?: ExpectedKind): void => {
+      const isIgnored = reading.ignore.some((pattern) => sighted.first.lines.some((line) => pattern.test(line)))
+      const excuse = isIgnored ? 'ignored' : expected
       if (excuse === undefined) tally.add(sighted)
       else tally.addExpected(excuse)
     }
@@ -97,7 +89,8 @@ export class CrashWatch {
       for (const [given, pattern] of reading.fail) {
         if (!pattern.test(line.text)) continue
         const error = typeof given === 'string' && !given.startsWith('/') ? `"${given}"` : String(pattern)
-        add({ error, frames: [], first: firstOf(line, [line.text], reading), isOfPattern: true }, line.stamp)
+        // The user has asked that such a line fail the run, whatever came before it.
+        add({ error, frames: [], first: firstOf(line, [line.text], reading), isOfPattern: true })
       }
     }
     for (const report of readReports(this.#newLines(log, reading.node, matchRules))) {
@@ -106,8 +99,7 @@ export class CrashWatch {
       const sighted = { error, frames, first: firstOf(first, lines, reading) }
       add(
         { ...sighted, ...(process && { process }), ...(isOfObservation && { isOfObservation }) },
-        first.stamp,
-        whyExpected(report),
+        this.#excuseOf(report, reading.node),
       )
     }
   }
@@ -124,18 +116,11 @@ export class CrashWatch {
     this.#linesRead.set(node, last)
   }
 
-  #excuseOf(
-    { first, isOfPattern }: Sighted,
-    stamp: string,
-    reading: Reading,
-    expected?: ExpectedKind,
-  ): ExpectedKind | undefined {
-    if (reading.ignore.some((pattern) => first.lines.some((line) => pattern.test(line)))) return 'ignored'
-    // The user has asked that such a line fail the run, whatever came before it.
-    if (isOfPattern || expected !== undefined) return expected
-    // A stamp of whole seconds may stand for the end of its second. A report without a stamp is not known to follow the fault.
-    const latestMs = Date.parse(stamp.trim()) + (stamp.includes('.') ? 0 : 1_000)
-    return latestMs >= this.#beyondPromisesMs ? 'beyond-promises' : undefined
+  #excuseOf({ reason = '', isHandled, first }: FoundReport, node: string): ExpectedKind | undefined {
+    const kind = expectedKind(reason)
+    if (kind !== undefined && this.causes.explains(kind, node, first.stamp)) return kind
+    if (isHandled) return 'handled'
+    return this.causes.followsDamage(node, first.stamp) ? 'beyond-promises' : undefined
   }
 }
 
@@ -144,14 +129,14 @@ function isTested(role: NodeRole | undefined): boolean {
   return role?.logs !== undefined || !(role?.kind === 'bystander' || role?.needed === 'no')
 }
 
-function whyExpected({ reason, isHandled }: FoundReport): ExpectedKind | undefined {
-  return expectedKind(reason ?? '') ?? (isHandled ? 'handled' : undefined)
-}
-
 /** Podman 4 stamps whole seconds, which cannot say whether a report came before a fault or after it. */
 function firstOf({ stamp, number }: StampedLine, lines: readonly string[], { node, zeroMs }: Reading): Crash['first'] {
   const timeNs = stamp.includes('.') ? (Date.parse(stamp.trim()) - zeroMs) * 1e6 : Number.NaN
   return { node, ...(Number.isFinite(timeNs) && { timeNs }), lineNumber: number, lines }
+}
+
+function adviceFor(name: string): string {
+  return `Read the crash's report in the server's log. To accept this crash, add \`--known ${name}=REASON\`, or in a suite or in code \`known: { '${name}': 'REASON' }\``
 }
 
 function doubtsOf(crashes: Crashes | undefined, failsOnCrash: boolean): readonly Doubt[] {
@@ -160,7 +145,7 @@ function doubtsOf(crashes: Crashes | undefined, failsOnCrash: boolean): readonly
   const named = failing.map((crash): Doubt => {
     const { name, first, isOfPattern } = crash
     const sentence = `${first.node} logged ${isOfPattern ? '' : 'a crash: '}${whatCrashed(crash)}`
-    return { ...because(CRASH, sentence, isOfPattern && OF_PATTERN), name }
+    return { ...because(CRASH, sentence, isOfPattern ? OF_PATTERN : adviceFor(name)), name }
   })
   if (!failsOnCrash || unlisted === undefined) return named
   return [...named, because(CRASH, `the servers logged more than ${CRASHES_MAX} different crashes`)]

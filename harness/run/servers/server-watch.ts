@@ -98,6 +98,7 @@ export class ServerWatch {
   /** The caller passes each action on the cluster, once it has returned. */
   note(step: PortStep, beganNs: number, doneNs: number): void {
     this.restarts.note(step, beganNs)
+    this.#crashes?.causes.noteStep(step, beganNs, doneNs)
     this.#absences.note(step, { beganNs, doneNs })
     for (const { causes, ifDeclared } of this.#servers.values())
       for (const each of [causes, ifDeclared]) each.note(step, { beganNs, doneNs })
@@ -106,12 +107,13 @@ export class ServerWatch {
   noteOp(op: Op): void {
     const server = op.type === 'ok' && isClientOp(op) && this.#servers.get(op.node ?? '')
     if (server) server.servedNs = op.time
+    this.#crashes?.causes.noteOp(op)
     if (isFaultOp(op)) this.noteFault(op.f, op.value, op.time)
   }
 
   noteFault(type: string, value: FaultPhaseValue, timeNs: number): void {
     const family = this.#subject.families?.findLast((each) => each.type === type) ?? knownFamily(type)
-    this.#crashes?.noteFault(family, value, timeNs)
+    this.#crashes?.causes.noteFault(value, timeNs, family?.beyondPromises === true)
   }
 
   /** The caller says why the logs could not be saved. A part of them may be there, and must not pass for the whole. */
@@ -143,7 +145,7 @@ export class ServerWatch {
    * clock time at which the history began.
    */
   findings(logs?: string, liveness?: Liveness, zeroAt?: string): ServerFindings {
-    const logged = logs === undefined ? undefined : this.#crashes?.read(logs, zeroAt, this.#whyUnsaved)
+    const logged = logs === undefined ? undefined : this.#crashes?.read(logs, zeroAt, this.#whyUnsaved, this.end())
     return serverFindings(
       { exits: this.end(), isWatching: this.#isWatching, caughtUp: this.#caughtUp, liveness, logged },
       logs,

@@ -34,9 +34,9 @@ export default defineSystem({
 }
 
 describe('a crash inside a server', needs(LINUX), () => {
-  it('leaves a run valid, and shows in the terminal, the page, JUnit and a later check', async () => {
+  it('leaves a run valid with --no-fail-on-crash, and shows in the terminal, the page, JUnit and a later check', async () => {
     const { call, read } = project()
-    const { exitCode, stdout } = await call(...RUN)
+    const { exitCode, stdout } = await call(...RUN, '--no-fail-on-crash')
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(
       /VALID, with a crash.*\n {2}crashed +n1 before the history began, once: TypeError in apply of\s+server.mjs\./s,
@@ -47,10 +47,20 @@ describe('a crash inside a server', needs(LINUX), () => {
     expect(page).toMatch(/Valid, with a crash: .*reading (&#39;|')&lt;b&gt;/s)
   })
 
-  it("does not pass a suite with failOnCrash, unless it is known, and neither does a definition's pattern", async () => {
+  it('does not pass a run, until it gets the option that the result prints', async () => {
+    const { call, read } = project()
+    const first = await call(...RUN)
+    const [, known] = /--known\s+(\S+=REASON)/.exec(first.stdout)
+    expect([first.exitCode, known]).toEqual([5, expect.stringMatching(NAME)])
+    const second = await call(...RUN, '--known', known)
+    expect([second.exitCode, second.stdout]).toEqual([0, expect.stringContaining('UNKNOWN, as expected')])
+    expect(read('runs/latest/junit.xml')).not.toMatch(/<(error|failure) /)
+  })
+
+  it("does not pass a suite, unless it is known, and neither does a definition's pattern", async () => {
     const { cwd, call, read } = project("logs: { fail: ['checksum'] }")
     const suite = (known) => {
-      writeFileSync(join(cwd, 'suite.json'), JSON.stringify({ ...OPTIONS, seeds: [1], failOnCrash: true, known }))
+      writeFileSync(join(cwd, 'suite.json'), JSON.stringify({ ...OPTIONS, seeds: [1], known }))
       return call('suite', 'suite.json', '--out', 'out')
     }
     const first = await suite({})

@@ -43,7 +43,8 @@ describe('ordeal init', () => {
   it('writes a suite that fails on a crash, except on those that are known in the system', async () => {
     await init('--system', 'rabbitmq')
     const known = { 'crash-cannot-extend-in-ra-range-extend-f66dda': expect.stringContaining('write-ahead log') }
-    expect(yamlIn('suite.yaml')).toMatchObject({ failOnCrash: true, known })
+    expect(yamlIn('suite.yaml')).toMatchObject({ known })
+    expect(yamlIn('suite.yaml')).not.toHaveProperty('failOnCrash')
   })
 
   it('does not accept the crash of a known bug that loses data', async () => {

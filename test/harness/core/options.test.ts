@@ -35,6 +35,7 @@ describe('the table of options', () => {
       'expect',
       'recoveryTime',
       'failOnCrash',
+      'known',
       'stopOnViolation',
     ])
   })

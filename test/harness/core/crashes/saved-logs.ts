@@ -21,8 +21,12 @@ export function saveLogs(logs, folder = temporaryFolder()) {
   return folder
 }
 
+/** Every disk fails meanwhile, so only the words of a report decide whether it is a crash. */
 export function readLogs(logs, { scenario = {}, system = {} } = {}) {
-  return new CrashWatch({ scenario, system }, Object.keys(logs)).read(saveLogs(logs), ZERO_AT)
+  const nodes = Object.keys(logs)
+  const watch = new CrashWatch({ scenario, system }, nodes)
+  watch.causes.noteStep({ port: 'disk', do: 'fail-write', fault: 0, nodes }, 0, 0)
+  return watch.read(saveLogs(logs), ZERO_AT)
 }
 
 export const crashesIn = (text) => readLogs({ n1: text }).crashes?.found ?? []

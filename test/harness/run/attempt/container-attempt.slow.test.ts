@@ -182,14 +182,14 @@ describe('the watch on the servers of an attempt', () => {
   })
 
   it.each([
-    [{}, 'valid'],
-    [{ failsOnCrash: true }, 'unknown'],
+    [{ failsOnCrash: false }, 'valid'],
+    [{}, 'unknown'],
   ])('shows a crash in the log of a server that did not exit, and with %j is %s', async (options, verdict) => {
     const { record, directory } = await attempt(scenario(sampleScript), watched(false), options)
     expect(record).toMatchObject({ verdict, outcome: 'held', crashes: { found: [{ error: 'bad index' }] } })
     for (const file of ['report.html', 'junit.xml'])
       expect(readFileSync(join(directory, file), 'utf8')).toContain('n3, once: bad index')
-    expect(record.replay.includes('--fail-on-crash')).toBe(verdict === 'unknown')
+    expect(record.replay.includes('--no-fail-on-crash')).toBe(verdict === 'valid')
   })
 
   it('quotes the saved log of a server that crashed, and allows no other try', async () => {

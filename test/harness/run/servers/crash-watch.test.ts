@@ -8,7 +8,7 @@ import { readLogs, sample, saveLogs, stamped, ZERO_AT } from '../../core/crashes
 
 const WAL = sample('rabbitmq-wal')
 const NAME = 'crash-cannot-extend-in-ra-range-extend-f66dda'
-const STRICT = { failsOnCrash: true }
+const LENIENT = { failsOnCrash: false }
 
 describe('a crash in the logs', () => {
   it('is one finding for all nodes, with the earliest report', () => {
@@ -28,16 +28,21 @@ describe('a crash in the logs', () => {
     expect(readLogs({ n1 }).crashes.found[0].first).not.toHaveProperty('timeNs')
   })
 
-  it('is a doubt only if the user asks for that', () => {
-    expect(readLogs({ n1: WAL }).doubts).toEqual([])
-    expect(readLogs({ n1: WAL }, { scenario: STRICT }).doubts).toEqual([
-      { code: 'crash', name: NAME, sentence: 'n1 logged a crash: cannot_extend in ra_range:extend' },
+  it('is a doubt unless the user turns that off', () => {
+    expect(readLogs({ n1: WAL }, { scenario: LENIENT }).doubts).toEqual([])
+    expect(readLogs({ n1: WAL }).doubts).toEqual([
+      {
+        code: 'crash',
+        name: NAME,
+        sentence: 'n1 logged a crash: cannot_extend in ra_range:extend',
+        advice: expect.stringContaining(`--known ${NAME}=REASON`),
+      },
     ])
   })
 
   it('fails nothing if only observation reaches its code', () => {
     const n1 = sample('rabbitmq-json') + sample('rabbitmq-proplists') + WAL
-    const { crashes, doubts } = readLogs({ n1 }, { scenario: STRICT, system: systemNamed('rabbitmq') })
+    const { crashes, doubts } = readLogs({ n1 }, { system: systemNamed('rabbitmq') })
     expect(crashes.found.map(({ isOfObservation }) => isOfObservation)).toEqual([true, true, undefined])
     expect(doubts).toMatchObject([{ name: NAME }])
   })
@@ -60,18 +65,19 @@ describe('a crash in the logs', () => {
       ['planned', 4.2e9],
       ['applied', 5e9],
     ])
-      watch.noteOp({ process: 'nemesis', type: 'info', f, time, value: { fault: 1, phase } })
+      watch.noteOp({ process: 'nemesis', type: 'info', f, time, value: { fault: 1, phase, nodes: ['n1'] } })
     const { crashes } = watch.findings(saveLogs({ n1 }), undefined, ZERO_AT)
     expect([crashes.found.length, crashes.expected?.['beyond-promises'] ?? 0]).toEqual([count, 1 - count])
   })
 
   it('may hide in a log that cannot be read, so the run does not pass if it should fail on one', () => {
     const doubtsUnder = (scenario) => new CrashWatch({ scenario }, ['n1']).read(saveLogs({}), ZERO_AT).doubts
-    expect([doubtsUnder({}), doubtsUnder(STRICT)]).toMatchObject([[], [{ code: 'missing-evidence' }]])
+    expect([doubtsUnder(LENIENT), doubtsUnder({})]).toMatchObject([[], [{ code: 'missing-evidence' }]])
+    expect(doubtsUnder({ attached: { servers: ['localhost:1'] } })).toEqual([])
   })
 
   it('may hide in a log that was saved only in part', () => {
-    const watch = new ServerWatch({ scenario: STRICT }, ['n1'], true)
+    const watch = new ServerWatch({ scenario: {} }, ['n1'], true)
     watch.noteUnsavedLogs('the engine hung up')
     expect(watch.findings(saveLogs({ n1: 'serving\n' })).results).toMatchObject([
       { doubts: [{ code: 'missing-evidence' }] },
@@ -86,7 +92,7 @@ describe('a crash in the logs', () => {
 
   it('is only counted after a hundred others, and then no name accepts it', () => {
     const n1 = Array.from({ length: 130 }, (_, i) => sample('jvm-own').replaceAll('main', `f${i}`)).join('')
-    const { crashes, doubts } = readLogs({ n1 }, { scenario: STRICT })
+    const { crashes, doubts } = readLogs({ n1 })
     expect([crashes.found.length, crashes.unlisted]).toEqual([100, 30])
     expect(doubts.at(-1)).toEqual({ code: 'crash', sentence: 'the servers logged more than 100 different crashes' })
   })
@@ -95,9 +101,9 @@ describe('a crash in the logs', () => {
 describe("the user's patterns", () => {
   const n1 = `serving\nchecksum (crc) mismatch in a backup\nchecksum (crc) mismatch at 7\nINDEX 9 went back\n${WAL}`
 
-  it('fail a run without the option, and make exceptions', () => {
+  it('fail a run even if crashes do not, and make exceptions', () => {
     const logs = { fail: ['(crc) mismatch', /index \d+ went/gi, '/never/'], ignore: ['backup', '/ra_range/'] }
-    const { crashes, doubts } = readLogs({ n1 }, { system: { logs } })
+    const { crashes, doubts } = readLogs({ n1 }, { scenario: LENIENT, system: { logs } })
     expect(doubts.map(({ sentence }) => sentence)).toEqual([
       'n1 logged a line that matches "(crc) mismatch"',
       'n1 logged a line that matches /index \\d+ went/i',

@@ -1,8 +1,8 @@
 /** Finds what a run left undecided. A suite excuses a run only if no answer to those questions could make it fail. */
-import { type Doubt, doubtsOf, isFinding } from '../core/doubts/doubt.ts'
-import type { RunRecord } from '../core/results/record.ts'
-import type { ScriptRecord } from '../core/results/script-record.ts'
-import type { CheckResult } from '../core/verdict.ts'
+import { type Doubt, doubtsOf, isFinding } from '../doubts/doubt.ts'
+import type { CheckResult } from '../verdict.ts'
+import type { RunRecord } from './record.ts'
+import type { ScriptRecord } from './script-record.ts'
 
 export type CheckedRecord = Pick<ScriptRecord, 'results' | 'verdict'> & {
   readonly facts?: ScriptRecord['facts']

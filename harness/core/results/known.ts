@@ -1,0 +1,66 @@
+/** Decides what `known` excuses, for suites, single runs, attempts and `cluster()` alike. */
+import { doubtsOf, FINDING_CODES, isFinding, isFindingName, nameOfDoubt } from '../doubts/doubt.ts'
+import { unknownName } from '../nearest.ts'
+import type { Anomaly } from '../verdict.ts'
+import type { Grouped } from './anomaly-groups.ts'
+import { brokenIn } from './expectation.ts'
+import { type CheckedRecord, openQuestions } from './open-questions.ts'
+import { isCovered, type JudgedRun, type KnownAnomalies } from './suite-result.ts'
+
+/** Returns true if the records show something, all of it is listed, and no undecided check may hide anything else. */
+export function hasOnlyKnown(
+  records: readonly CheckedRecord[],
+  known: KnownAnomalies | undefined,
+  isCutShort?: boolean,
+): boolean {
+  const broken = records.some(({ verdict }) => verdict === 'invalid') ? records.flatMap(brokenIn) : []
+  const findings = records.flatMap(doubtsOf).filter(isFinding)
+  const seen = [...broken, ...findings.map((each) => ({ name: nameOfDoubt(each) }))]
+  const isDecided = whatIsUndecided(records, known, isCutShort).doubt === undefined
+  return seen.length > 0 && seen.every((each) => isKnown(each, known)) && isDecided
+}
+
+/** Returns the list, for a caller that cannot look behind an anomaly. Throws UsageError if it names anything but findings. */
+export function onlyFindings(known: KnownAnomalies): KnownAnomalies {
+  const other = Object.keys(known).find((name) => !isFindingName(name))
+  if (other !== undefined) throw unknownName('BAD_OPTION', 'finding', other, FINDING_CODES)
+  return known
+}
+
+/** A question does not matter if its worse answer is a known anomaly. Beside a finding every question does, since data may be gone. */
+export function whatIsUndecided(
+  records: readonly CheckedRecord[],
+  known: KnownAnomalies | undefined,
+  isCutShort?: boolean,
+): Pick<JudgedRun, 'isUndecided' | 'mayHave'> & { readonly doubt?: string } {
+  const findings = records.flatMap(doubtsOf).filter(isFinding)
+  const open = openQuestions(records, isCutShort)
+    .map(({ sentence, mayBe }) => ({ sentence, name: findings.length === 0 ? mayBe : undefined }))
+    .filter(({ name }) => name === undefined || !isKnown({ name }, known))
+  if (open[0] === undefined) return {}
+  const unbounded = open.find(({ name }) => name === undefined)
+  const mayHave = [...new Set(open.flatMap(({ name }) => name ?? []))]
+  return { doubt: (unbounded ?? open[0]).sentence, isUndecided: true, ...(!unbounded && { mayHave }) }
+}
+
+export type Named = Grouped<Pick<Anomaly, 'name' | 'formerName' | 'restates'>>
+
+/**
+ * Release 0.4 called some stale reads `nonlinearizable`, and release 0.6 had only the anomaly that a lost write restates. Other
+ * former names excuse nothing, because they are those of lesser anomalies.
+ */
+export function releasedName({ name, formerName = name, restates = name }: Named): string {
+  if (name === 'stale-read') return formerName
+  return restates === 'stale-read' ? name : restates
+}
+
+/** A result keeps only names, so an anomaly that `known` accepts under another name is stored under that one. */
+export function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
+  const { name, group = name } = anomaly
+  if (isCovered(name, Object.keys(known))) return name
+  return [releasedName(anomaly), group].find((other) => other in known) ?? name
+}
+
+export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
+  return isCovered(listedName(anomaly, known), Object.keys(known))
+}

@@ -1,0 +1,130 @@
+/** Remembers what ordeal did to a cluster, and says whether that explains an error in a node's log by its kind and its time. */
+import type { PortStep } from '../../contracts/ports.ts'
+import type { ErrorKind } from '../../core/crashes/expected.ts'
+import { type FaultPhaseValue, isClientOp, type Op } from '../../core/history/op.ts'
+import { AFTERMATH_NS } from '../../core/results/exits.ts'
+
+/** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
+type Cause = 'lost-peer' | 'io' | 'killed' | 'damage'
+
+/** A cause without nodes acts on all. Its times are ns of the history until `settle` turns them into ms of the wall clock. */
+type Span = { readonly cause: Cause; readonly nodes?: readonly string[]; readonly from: number; to: number }
+
+/** A server is away from its exit until its next start. */
+export type Absence = { readonly exitNs: number; readonly nextStartNs?: number }
+
+/** A server notices a signal, or a client that has hung up, within this time even on a loaded machine. */
+const PROMPTLY_NS = 5e9
+/** The engine stamps a line a little after it was written. */
+const STAMP_DELAY_NS = 0.5e9
+
+export class CrashCauses {
+  #spans: Span[] = []
+  readonly #settled: Span[] = []
+  readonly #inForce = new Map<string, Span>()
+  #hangUp: Span | undefined
+  #firstServedNs: number | undefined
+  #lastNs = 0
+  /** When the last history ended. What follows belongs to the cluster's stop, or to the start of the next test. */
+  #endMs = -Infinity
+
+  noteStep(step: PortStep, beganNs: number, doneNs: number): void {
+    this.#lastNs = Math.max(this.#lastNs, doneNs)
+    const add = (cause: Cause, lastsNs: number): Span => {
+      const nodes = cause !== 'lost-peer' && 'nodes' in step && { nodes: step.nodes }
+      return this.#add({ cause, ...nodes, from: beganNs, to: doneNs + lastsNs })
+    }
+    add('lost-peer', AFTERMATH_NS)
+    // Ordeal cannot know what a command of the user's does to its node.
+    const isCommand = step.do === 'run'
+    if (isCommand || step.port === 'shutdown' || /^(kill|power)/.test(step.do)) add('killed', PROMPTLY_NS)
+    if (isCommand) add('io', AFTERMATH_NS)
+    // A disk fails while its power goes. A file that is missing afterwards is the server's mistake.
+    if (step.do === 'power') add('io', 0)
+    if (/^(flip|truncate|wipe|restore)$/.test(step.do) && 'nodes' in step) add('io', Infinity)
+    if (step.port !== 'disk' || !('fault' in step)) return
+    if (step.do === 'reset') this.#end(`disk ${step.fault}`, doneNs)
+    if (/^(fail|fill)/.test(step.do)) this.#inForce.set(`disk ${step.fault}`, add('io', Infinity))
+  }
+
+  /** A fault may act before it is recorded as applied, so it counts from when it was due. */
+  noteFault({ fault, phase, nodes }: FaultPhaseValue, timeNs: number, isBeyondPromises: boolean): void {
+    const id = `fault ${fault}`
+    this.#lastNs = Math.max(this.#lastNs, timeNs)
+    if (phase === 'planned') this.#inForce.set(id, { cause: 'lost-peer', from: timeNs, to: Infinity })
+    if (phase === 'healed') this.#end(id, timeNs)
+    if (phase !== 'applied') return
+    const from = this.#inForce.get(id)?.from ?? timeNs
+    this.#inForce.set(id, this.#add({ cause: 'lost-peer', from, to: Infinity }))
+    if (isBeyondPromises) this.#add({ cause: 'damage', nodes, from, to: Infinity })
+  }
+
+  noteOp(op: Op): void {
+    this.#lastNs = Math.max(this.#lastNs, op.time)
+    if (!isClientOp(op)) return
+    if (op.type === 'ok') this.#firstServedNs ??= op.time
+    if (op.type !== 'info') return
+    // Ordeal closes a client that got no answer. The error that left it without one came earlier, and is not explained by this.
+    if (this.#hangUp === undefined || this.#hangUp.to < op.time)
+      this.#hangUp = this.#add({ cause: 'lost-peer', from: op.time, to: op.time })
+    this.#hangUp.to = op.time + PROMPTLY_NS
+  }
+
+  /** Ends a history that began at `zeroMs` on the wall clock. Without that time, the cluster never got beyond its start. */
+  settle(zeroMs: number, absences: readonly Absence[]): void {
+    if (Number.isNaN(zeroMs)) return
+    for (const id of this.#inForce.keys()) this.#end(id, this.#lastNs)
+    for (const { exitNs, nextStartNs = this.#lastNs } of absences)
+      this.#add({ cause: 'lost-peer', from: exitNs, to: nextStartNs + AFTERMATH_NS })
+    const onClock = (timeNs: number): number => zeroMs + timeNs / 1e6
+    for (const span of this.#spans) this.#settled.push({ ...span, from: onClock(span.from), to: onClock(span.to) })
+    const startedMs = onClock((this.#firstServedNs ?? 0) + STAMP_DELAY_NS)
+    this.#settled.push({ cause: 'lost-peer', from: this.#endMs, to: startedMs })
+    this.#endMs = onClock(this.#lastNs)
+    this.#spans = []
+    this.#hangUp = undefined
+    this.#firstServedNs = undefined
+    this.#lastNs = 0
+  }
+
+  /** Returns true if an error of this kind has a cause. `stamp` is the engine's timestamp of its line, or empty. */
+  explains(kind: ErrorKind, node: string, stamp: string): boolean {
+    // Load can delay anything, and ordeal cannot rule that out for any moment.
+    if (kind === 'timeout') return true
+    // A line without a stamp may have come at any time.
+    const [fromMs, toMs] = timesOf(stamp) ?? [-Infinity, Infinity]
+    if (kind === 'io') return this.#has('io', node, fromMs, toMs)
+    const isAtStop = stamp !== '' && toMs >= this.#endMs
+    return isAtStop || this.#has(kind === 'killed' ? kind : 'lost-peer', node, fromMs, toMs)
+  }
+
+  /** Returns true if the line is known to follow a fault beyond the promises on this very node. */
+  followsDamage(node: string, stamp: string): boolean {
+    const times = timesOf(stamp)
+    return times !== undefined && this.#has('damage', node, ...times)
+  }
+
+  #has(wanted: Cause, node: string, fromMs: number, toMs: number): boolean {
+    return this.#settled.some(
+      ({ cause, nodes, from, to }) =>
+        cause === wanted && from <= toMs && fromMs <= to && (nodes?.includes(node) ?? true),
+    )
+  }
+
+  #add(span: Span): Span {
+    this.#spans.push(span)
+    return span
+  }
+
+  #end(id: string, timeNs: number): void {
+    const span = this.#inForce.get(id)
+    if (span !== undefined) span.to = timeNs + AFTERMATH_NS
+    this.#inForce.delete(id)
+  }
+}
+
+/** Returns the earliest and the latest time that the stamp can stand for, since some engines stamp whole seconds. */
+function timesOf(stamp: string): readonly [number, number] | undefined {
+  const ms = Date.parse(stamp.trim())
+  return Number.isNaN(ms) ? undefined : [ms, ms + (stamp.includes('.') ? 1 : 1_000)]
+}

@@ -1,0 +1,94 @@
+import { describe, expect, it } from 'vitest'
+import { CrashWatch } from '../../../../harness/run/servers/crash-watch.ts'
+import { ServerWatch } from '../../../../harness/run/servers/server-watch.ts'
+import { saveLogs, ZERO_AT } from '../../core/crashes/saved-logs.ts'
+
+const inNode = (message) => `Error: ${message}\n    at load (/src/store.js:4:2)\n`
+const inJvm = (head, frame) => `ERROR gave up\n${head}\n\tat ${frame}(A.java:7)\n`
+const FILE = inNode("ENOENT: no such file or directory, open '/data/vote'")
+const SOCKET = inNode('connect ECONNREFUSED 198.18.0.3:7000')
+const KILLED = 'LOG:  checkpointer process (PID 31) was terminated by signal 9: Killed\n'
+const MISTAKE = 'TypeError: vote is undefined\n    at load (/src/store.js:4:2)\n'
+
+const step = (second, port, action, nodes) => (watch) =>
+  watch.note({ port, do: action, fault: 1, ...(nodes && { nodes }) }, second * 1e9, second * 1e9)
+const op = (second, type) => (watch) => watch.noteOp({ process: 0, type, f: 'read', node: 'n1', time: second * 1e9 })
+const fault = (f, nodes, from, to) => (watch) => {
+  for (const [phase, second] of Object.entries({ planned: from, applied: from, healed: to }))
+    watch.noteOp({ process: 'nemesis', type: 'info', f, time: second * 1e9, value: { fault: 1, phase, nodes } })
+}
+const at = (second, text) =>
+  text.replaceAll(/^(?=.*\n)/gm, `${new Date(Date.parse(ZERO_AT) + second * 1e3).toISOString()} `)
+
+/** Returns what a history of 200 s with these actions makes of a report that n1 logs at this second. */
+function judged(text, second, actions, crashes, zeroAt = ZERO_AT) {
+  const watch = new ServerWatch({ scenario: {} }, ['n1', 'n2'], true, crashes)
+  for (const act of [op(1, 'ok'), ...actions, op(200, 'ok')]) act(watch)
+  const { found, expected = {} } = watch.findings(saveLogs({ n1: at(second, text), n2: '' }), undefined, zeroAt).crashes
+  return [...found.map(() => 'crash'), ...Object.keys(expected)].join()
+}
+
+const failingDisk = (node) => [step(10, 'disk', 'fail-write', [node]), step(60, 'disk', 'reset')]
+
+describe('an error of a file', () => {
+  it.each([
+    ['without a fault', 20, [], 'crash'],
+    ['at the start of the cluster', -1, [], 'crash'],
+    ['after a kill', 20, [step(19, 'process', 'kill', ['n1'])], 'crash'],
+    ['after a power loss', 20, [step(19, 'process', 'power', ['n1'])], 'crash'],
+    ['on a slow disk', 20, [step(19, 'disk', 'slow', ['n1'])], 'crash'],
+    ['before its disk fails', 9, failingDisk('n1'), 'crash'],
+    ['while its disk fails', 55, failingDisk('n1'), 'io'],
+    ['soon after its disk has failed', 70, failingDisk('n1'), 'io'],
+    ['long after its disk has failed', 100, failingDisk('n1'), 'crash'],
+    ['while the disk of another node fails', 20, failingDisk('n2'), 'crash'],
+  ])('%s', (_, second, actions, outcome) => expect(judged(FILE, second, actions)).toBe(outcome))
+})
+
+describe('an error of a socket', () => {
+  const partition = [fault('partition', ['n2'], 10, 60)]
+
+  it.each([
+    ['without a fault', 20, [], 'crash'],
+    ['at the start of the cluster', -1, [], 'connection'],
+    ['at the stop of the cluster', 201, [], 'connection'],
+    ['after the kill of a peer', 20, [step(19, 'process', 'kill', ['n2'])], 'connection'],
+    ['before a partition', 9, partition, 'crash'],
+    ['late in a partition', 59, partition, 'connection'],
+    ['long after a partition', 100, partition, 'crash'],
+    ['after a client has given up', 20, [op(19, 'info')], 'connection'],
+    ['before a client gives up', 20, [op(21, 'info')], 'crash'],
+  ])('%s', (_, second, actions, outcome) => expect(judged(SOCKET, second, actions)).toBe(outcome))
+
+  it('is explained by the time between two tests on one cluster, but not by the second test', () => {
+    const later = new Date(Date.parse(ZERO_AT) + 300e3).toISOString()
+    const inSecondTest = (second) => {
+      const crashes = new CrashWatch({ scenario: {} }, ['n1', 'n2'])
+      judged(SOCKET, 0, [], crashes)
+      crashes.rewind()
+      return judged(SOCKET, second, [], crashes, later)
+    }
+    expect([20, 250, 350].map(inSecondTest)).toEqual(['crash', 'connection', 'crash'])
+  })
+})
+
+describe('while a peer is missing', () => {
+  it.each([
+    [inJvm('java.io.IOException: the frame is cut short', 'store.network.Selector.poll'), 'connection'],
+    [inJvm('java.io.EOFException', 'store.Follower.run'), 'connection'],
+    [inNode('connect ENOENT /run/store.sock'), 'connection'],
+    [inJvm('java.io.IOException: the checksum is wrong', 'store.Follower.run'), 'crash'],
+    [inJvm('java.io.EOFException', 'store.SegmentReader.next'), 'crash'],
+    [inJvm('java.nio.file.NotDirectoryException: /data/log', 'store.Follower.run'), 'crash'],
+    ['panic: cannot read the snapshot: EOF\n', 'crash'],
+    [KILLED, 'crash'],
+  ])('%s is a %s', (text, outcome) => expect(judged(text, 20, [step(19, 'process', 'kill', ['n2'])])).toBe(outcome))
+})
+
+it.each([
+  ['load explains a timeout', inNode('the request timed out'), [], 'timeout'],
+  ['a kill on the node explains SIGKILL', KILLED, [step(19, 'inside', 'kill-named', ['n1'])], 'killed'],
+  ['a wipe explains any crash of its node', MISTAKE, [fault('wipe', ['n1'], 10, 11)], 'beyond-promises'],
+  ['a wipe explains no crash of another node', MISTAKE, [fault('wipe', ['n2'], 10, 11)], 'crash'],
+  ['a disk fault explains no programming error', MISTAKE, failingDisk('n1'), 'crash'],
+])('%s', (_, text, actions, outcome) => expect(judged(text, 20, actions)).toBe(outcome))
