@@ -63,6 +63,7 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
   const { roles, keepsData, project, variations, ...nodes } = await (file === undefined
     ? containersOf(options, services)
     : projectOf(file, options, services, adapts))
+  if (file === undefined && (client ?? before) !== undefined) await noteSecretsOf(nodes.containers)
   const withRoles = (attached: AttachedCluster) => ({
     attached,
     ...(roles && { roles }),
@@ -80,6 +81,17 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
   if (services === undefined && !isPort(port)) throw refused(`--port ${port}: expected 1 to 65535`)
   const ports = { port: services?.[0]?.port ?? Number(port), ...(services && { services }) }
   return withRoles({ ...nodes, ...ports, ...commands })
+}
+
+/** A command may spell out a password that only a container reveals. A missing engine or container is reported when the run attaches. */
+async function noteSecretsOf(containers: readonly string[]): Promise<void> {
+  const [{ connectEngine }, { noteSecretsOfContainers }] = await Promise.all([
+    import('../runtime/docker/engine/engine.ts'),
+    import('../runtime/docker/attached/examine-containers.ts'),
+  ])
+  await connectEngine()
+    .then(({ docker }) => noteSecretsOfContainers(docker, containers))
+    .catch(() => {})
 }
 
 export type { ProjectPreview }

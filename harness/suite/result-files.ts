@@ -10,11 +10,12 @@ import { analysesOf } from '../../reports/suite/rows.ts'
 import { suiteSummary } from '../../reports/suite/summary.ts'
 import { INDEX_FILE } from '../../reports/write-index.ts'
 import { writeWhole } from '../../reports/write-whole.ts'
-import { messageOf, UsageError } from '../core/errors.ts'
+import { messageOf } from '../core/errors.ts'
 import type { SuiteResult } from '../core/results/suite-result.ts'
 import type { Observer } from '../execute/observer.ts'
 import { commandOfPages, pasteable } from '../execute/pasteable.ts'
 import { warnOfUnwritten } from '../execute/write-reports.ts'
+import { refuseForeignFiles, type Signatures } from '../run/store/own-files.ts'
 import { keptFilesIn } from './kept-files.ts'
 
 export const RESULT_FILE = 'result.json'
@@ -27,10 +28,7 @@ const REPORTS = {
   'code-quality.json': codeQualityReport,
 }
 
-/**
- * For each report file, a pattern that its content matches if a suite wrote it. Each file is recognised by itself,
- * since a CI cache may restore one without the others.
- */
+/** The page of other commands is refused too, since it is the only index of their runs. */
 const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
   [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,
   [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> (suite|analysis)</,
@@ -44,7 +42,7 @@ function pageOptions(out: string): SuitePageOptions {
 }
 
 /** Returns the pages of explorations that are in this folder, with the pattern that shows who wrote them. */
-function analysesIn(out: string): { readonly [file: string]: RegExp } {
+function analysesIn(out: string): Signatures {
   const files = existsSync(out) ? globSync('analysis-[0-9]*.html', { cwd: out }) : []
   return Object.fromEntries(files.map((file) => [file, SIGNATURES[INDEX_FILE]]))
 }
@@ -63,21 +61,7 @@ export function baselineFile(baseline: string): string {
 
 /** Throws UsageError FOREIGN_FILES if a report would replace a file that no suite wrote. */
 export function refuseUnrelatedFiles(out: string): void {
-  const unrelated = Object.entries({ ...SIGNATURES, ...analysesIn(out) }).flatMap(([file, signature]) =>
-    isUnrelated(join(out, file), signature) ? file : [],
-  )
-  if (unrelated.length === 0) return
-  throw new UsageError('FOREIGN_FILES', `--out ${out} has ${unrelated.join(', ')}, which no suite wrote`, {
-    hint: 'The reports of a suite have the same names. Give --out another folder.',
-  })
-}
-
-function isUnrelated(path: string, signature: RegExp): boolean {
-  try {
-    return !signature.test(readFileSync(path, 'utf8'))
-  } catch {
-    return existsSync(path)
-  }
+  refuseForeignFiles(out, { ...SIGNATURES, ...analysesIn(out) })
 }
 
 /**

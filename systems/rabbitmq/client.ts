@@ -28,12 +28,14 @@ const LEAD_MS = 10
 export function openClient(target: string, settings: Settings, remainder?: Remainder): AsyncClient {
   const connection = new AmqpConnection(target)
   const memory: LogMemory = { made: new Set(), positions: new Map(), emptyPolls: new Map() }
+  // On a cluster that was already running, an exchange of the usual name may be the user's, and feed the user's queues.
+  const prefix = () => ACCESS.at(target)?.cluster.keyPrefix ?? ''
 
   async function carryOut(request: ClientRequest, endMs: number): Promise<Completion> {
     const { f, value } = request
     if (f === 'declare') return declare(connection, settings, request, endMs)
-    if (f === 'subscribe') return subscribe(connection, settings, request, endMs)
-    if (f === 'emit') return emit(connection, settings, request, endMs)
+    if (f === 'subscribe') return subscribe(connection, settings, request, prefix(), endMs)
+    if (f === 'emit') return emit(connection, settings, request, prefix(), endMs)
     if (f === 'publish') return publish(connection, settings, request, endMs)
     if (f === 'drain') return drain(connection, settings, request, remainder, endMs)
     if (f === 'send') return send(connection, settings, request, memory, endMs)

@@ -46,6 +46,7 @@ export function subscribe(
   connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
+  prefix: string,
   endMs: number,
 ): Promise<Completion> {
   const { exchange, pattern } = request.value as { readonly exchange?: Json; readonly pattern?: Json }
@@ -56,9 +57,9 @@ export function subscribe(
   const queue = queueOf(request)
   return make(connection, request, null, endMs, async (channel) => {
     // Each of the two exchanges is named after its type.
-    await channel.assertExchange(exchange, exchange, { durable: true })
+    await channel.assertExchange(prefix + exchange, exchange, { durable: true })
     await assertQueue(channel, settings, queue)
-    await channel.bindQueue(queue, exchange, pattern)
+    await channel.bindQueue(queue, prefix + exchange, pattern)
   })
 }
 

@@ -33,6 +33,7 @@ export function emit(
   connection: AmqpConnection,
   settings: Settings,
   request: ClientRequest,
+  prefix: string,
   endMs: number,
 ): Promise<Completion> {
   const { event, exchange, route } = request.value as { readonly [name: string]: Json | undefined }
@@ -40,7 +41,13 @@ export function emit(
     typeof event === 'number' && typeof exchange === 'string' && typeof route === 'string',
     'emit is invoked with { event, exchange, route }',
   )
-  return deliver(connection, settings, request, { exchange, routingKey: route, values: [event] }, endMs)
+  return deliver(
+    connection,
+    settings,
+    request,
+    { exchange: prefix + exchange, routingKey: route, values: [event] },
+    endMs,
+  )
 }
 
 function contentOf(value: Json): Buffer {

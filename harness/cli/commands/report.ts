@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { INDEX_FILE, writeIndex } from '../../../reports/write-index.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import { rewriteReports } from '../../execute/stored-folder.ts'
+import { RUN_INDEX, refuseForeignFiles } from '../../run/store/own-files.ts'
 import { apartIfLarge } from '../apart.ts'
 import { EXIT } from '../exit-codes.ts'
 import { openPage } from '../terminal/open-page.ts'
@@ -21,6 +22,7 @@ export async function report(
   const directory = run ?? (index ? 'runs' : 'runs/latest')
   const exitCode = index ? undefined : await apartIfLarge([directory], argv)
   if (exitCode !== undefined) return exitCode
+  if (index) refuseForeignFiles(directory, RUN_INDEX, 'Name the folder of your runs.')
   const failed = index ? writeIndex(directory) : rewriteReports(directory)
   const first = failed[0]
   if (first !== undefined) {

@@ -17,6 +17,7 @@ import { addFormerOptions } from './former-options.ts'
 import { addGuarantees } from './guarantees-command.ts'
 import { addImages, addList, addMachine, addNew } from './machine-commands.ts'
 import { withAdvice } from './misplaced-words.ts'
+import { guardOut } from './out-option.ts'
 import { refuseRepeatedOptions } from './repeated-options.ts'
 import { addRun } from './run-command.ts'
 import { omitFromHelp } from './short-help.ts'
@@ -73,6 +74,7 @@ export function createProgram(ended: Ended): Command {
   addMachine(program, ended)
   for (const command of program.commands) if (EVERYDAY.includes(command.name())) command.helpGroup('Everyday commands:')
   for (const command of program.commands) addFormerOptions(command)
+  for (const command of program.commands) guardOut(command)
   omitFromHelp(program, TWINS)
   addGuidance(program, [])
   return program

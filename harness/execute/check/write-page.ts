@@ -1,11 +1,12 @@
 /** Writes the page that `ordeal check --report` asks for. */
 import { statSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import type { CheckedFile } from '../../../reports/checked-file.ts'
 import { drawnFile } from '../../../reports/html/file/drawn-file.ts'
 import { filePage } from '../../../reports/html/file/page.ts'
 import { writeWhole } from '../../../reports/write-whole.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import { OWN_PAGE, refuseForeignFiles } from '../../run/store/own-files.ts'
 import { contentsOf } from './file-contents.ts'
 import type { HistorySource } from './history-source.ts'
 
@@ -31,6 +32,8 @@ function assertTarget(given: string, target: string): void {
   if (existing === undefined) return
   if (!existing.isFile()) throw refuse('that is not a file')
   if (existing.ino === history?.ino && existing.dev === history.dev) throw refuse('that is the history itself')
+  if (existing.size > 0)
+    refuseForeignFiles(dirname(target), { [basename(target)]: OWN_PAGE }, 'Give --report another name.')
 }
 
 function writing(path: string, act: () => void): void {

@@ -24,6 +24,7 @@ import { encodeOp } from '../../core/history/history-file.ts'
 import type { Op } from '../../core/history/op.ts'
 import type { Json } from '../../core/json.ts'
 import type { Scenario } from '../../core/scenario.ts'
+import { BESIDE_RUNS, LATEST_LINK, refuseForeignFiles } from './own-files.ts'
 import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
@@ -80,7 +81,7 @@ export class RunStore {
 
   /**
    * Creates `ROOT/NAME/TIME-SUFFIX/` with an empty history and no scenario.json, as an attempt of a directed scenario
-   * needs.
+   * needs. Throws UsageError FOREIGN_FILES if the links or the index of runs would replace a file of the user.
    */
   static createNamed(
     root: string,
@@ -90,6 +91,8 @@ export class RunStore {
     write: WriteBytes = writeSync,
   ): RunStore {
     const parent = join(root, folderName(name))
+    refuseForeignFiles(root, BESIDE_RUNS)
+    refuseForeignFiles(parent, LATEST_LINK)
     const directory = guarded(parent, () => {
       makeFolders(parent)
       return makeNew(join(parent, `${folderTime(startedAt)}-${folderName(suffix)}`))
