@@ -11,7 +11,6 @@ import { repeatCommand } from '../core/replay-command.ts'
 import { overdueWarnings } from '../core/results/overdue-steps.ts'
 import { withOverload } from '../core/results/overload.ts'
 import { nodesWithClients } from '../core/roles.ts'
-import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/signature.ts'
 import { type Findings, makeRecord } from '../run/judge/judge.ts'
 import { portsNeeded } from '../run/ports-needed.ts'
@@ -241,11 +240,10 @@ function familiesWithoutFile(run: PreparedRun, { families }: Rehearsed): readonl
 /** Copies the user's plans and code into the run's folder. Returns the paths of the copies that define fault types, for plan.yaml. */
 function keepFiles(
   store: RunStore,
-  { nemeses, plugins, planFiles = [], familyFiles = [] }: PreparedRun,
+  { nemeses, plugins, planFiles, familyFiles = [] }: PreparedRun,
   { mishaps }: Rehearsed,
 ): readonly string[] {
-  keepCode(store, 'plans', planFiles)
-  const copies = keepSigned(store, { nemeses, plugins }, commandsOf(mishaps))
+  const copies = keepSigned(store, { nemeses, plugins, planFiles }, commandsOf(mishaps))
   return [...copies].flatMap(([from, copy]) => (familyFiles.includes(from) ? `./${copy}` : []))
 }
 

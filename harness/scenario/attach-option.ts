@@ -213,7 +213,7 @@ async function containersOf(
  */
 async function projectOf(
   file: string,
-  { env = [], others, port, client, app, ignoresProject }: ScenarioOptions,
+  { env = [], others, port, client, app }: ScenarioOptions,
   services: readonly ServicePort[] = [],
   adapts?: UsersCluster,
 ): Promise<Containers> {
@@ -230,14 +230,7 @@ async function projectOf(
   requireServices('port', withPort, all)
   requireServices('others', without, all)
   const chosen = adapts === undefined ? joinedIn(port) : withPort
-  const system = adapts && ignoresProject ? { ...adapts, dataFolder: undefined } : adapts
-  const nodes = nodesOfProject(
-    config,
-    members,
-    { chosen, withPort, without },
-    system,
-    !(client || app || ignoresProject),
-  )
+  const nodes = nodesOfProject(config, members, { chosen, withPort, without }, adapts, !(client || app))
   if (nodes.roles.every(({ clients }) => clients === false))
     throw refused(`${file} has no service left that clients could call`, FILE_EXAMPLE)
   const variables = { ...(await variablesInUse(file, config, given)), ...given }

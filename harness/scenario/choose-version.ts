@@ -91,9 +91,3 @@ export async function allOnAvailableVersion<Prepared extends VersionChoice<Prepa
   for (const each of all) available.push(await onAvailableVersion(each, observer))
   return available
 }
-
-/** Returns the test on its last version. That was the default of earlier releases, so baselines know the test by it. */
-export function onLastVersion<Prepared extends VersionChoice<Prepared>>(prepared: Prepared): Prepared {
-  const next = prepared.fallback?.prepare('')
-  return next ? onLastVersion(next) : prepared
-}

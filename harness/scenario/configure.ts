@@ -29,8 +29,6 @@ type Place = Omit<SafetyContext, 'given' | 'files' | 'entries'>
 export type ConfigOptions = TypedOptions & {
   /** The reason why the files must not decide the number of nodes. With `true`, they decide it only under `isSizedByFile`. */
   readonly keepsSize?: string | true
-  /** If set, the settings and the bind mounts of a compose project decide nothing. */
-  readonly ignoresProject?: true
 }
 
 export type Configured = {

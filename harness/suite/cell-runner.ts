@@ -45,7 +45,7 @@ import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { withLostWrite } from '../run/judge/lost-write.ts'
 import { HISTORY_FILE } from '../run/store/store.ts'
 import { isComposeFile } from '../scenario/attach-option.ts'
-import { allOnAvailableVersion, onAvailableVersion, onLastVersion } from '../scenario/choose-version.ts'
+import { allOnAvailableVersion, onAvailableVersion } from '../scenario/choose-version.ts'
 import { loadPreparerWithRisks } from '../scenario/prepare-risks.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { campaignName, recordOf } from '../simulator/campaign/case-record.ts'
@@ -59,9 +59,6 @@ import { type Asked, type CellRun, failureOfRun, failureOfScript, judgedRun } fr
 import { warnOfUnknownNames } from './known-names.ts'
 import { crashFigures, figuresOfRun, operationsIn } from './run-figures.ts'
 import type { CellContext, CellRunner } from './runner-contract.ts'
-
-/** Baselines know a cell by the size, the queue type and the default faults that it had before files could decide them. */
-const AS_IN_BASELINES = { keepsSize: true, ignoresProject: true } as const
 
 /** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
@@ -77,13 +74,9 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
   const offline = preparer.prepareOffline(0)
   const draft = offline.scenario
   const { system } = preparer
-  const former = async () =>
-    (await loadPreparerWithRisks({ ...asTypedCell(options), ...AS_IN_BASELINES })).prepareOffline(0)
-  const known =
-    options.serverConfig || (options.compose && options.system) ? await former().catch(() => offline) : offline
   return {
     system,
-    identity: identityOfRun({ ...known, ...onLastVersion(known) }),
+    identity: identityOfRun(offline),
     code: preparer.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' || offline.trials ? 0 : draft.timeMs,
@@ -136,10 +129,8 @@ async function scriptRunner(scenario: string, { expect, known, ...typed }: Cell[
   const [first, ...others] = checkAccept(prepareAttempts(names, options, 0))
   invariant(first !== undefined, 'a scenario has a form')
   const { system, spec } = first
-  const project = options.project && { ...options.project, project: undefined }
-  const former = project ? prepareAttempts(names, { ...options, project }, 0) : [first, ...others]
   // A cell still matches its baseline when a release adds optional forms.
-  const identifying = former.filter((each, i) => i === 0 || !each.spec.isOptional).map(onLastVersion)
+  const identifying = [first, ...others.filter((each) => !each.spec.isOptional)]
   return {
     system,
     identity: identityOf(identifying.map(({ spec: { plugins, configuration, ...tested } }) => tested)),

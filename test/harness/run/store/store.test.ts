@@ -102,8 +102,9 @@ describe('a run’s folder', () => {
 
   it('is created even if the link latest cannot be written', () => {
     const root = temporaryFolder()
-    // A non-empty folder named `latest` prevents the store from putting its link there.
-    mkdirSync(join(root, 'latest', 'taken'), { recursive: true })
+    // A copy of a run, as a CI cache restores it, prevents the store from putting its link there.
+    mkdirSync(join(root, 'latest'))
+    writeFileSync(join(root, 'latest', 'history.jsonl'), '')
     const store = create(root)
     store.close()
     expect(readRun(store.directory).scenario).toEqual(SCENARIO)
