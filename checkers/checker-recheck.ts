@@ -1,6 +1,6 @@
 /**
  * Compares the anomalies that a checker found with those of its recheck, an independent second implementation
- * (`Checker.twin`). The recheck of linearizability can take long and is therefore separate: see
+ * (`Checker.twin`). The recheck of linearizability is a search that may stay undecided, so it has a form of its own: see
  * linearizability/recheck.ts.
  */
 
@@ -9,6 +9,8 @@ import { because } from '../harness/core/doubts/doubt.ts'
 import type { History } from '../harness/core/history/history.ts'
 import type { Recheck } from '../harness/core/results/confirmation.ts'
 import { type Anomaly, type CheckResult, concluded } from '../harness/core/verdict.ts'
+import { linearizability } from './linearizability/linearizability.ts'
+import { refutesEveryKey } from './linearizability/recheck.ts'
 
 /**
  * Turns an invalid result into unknown if the checker's recheck finds none of its anomalies. Other results pass
@@ -20,13 +22,19 @@ export function unknownIfRecheckDisagrees(
   history: History,
   run: RunFacts,
 ): CheckResult {
-  if (result.verdict !== 'invalid' || checker.twin === undefined) return result
-  const isFound = finding(checker.twin(history, run, keysOf(result)))
-  if (result.anomalies.some(isFound)) return result
+  return result.verdict === 'invalid' && isRefuted(checker, result, history, run) ? retracted(result) : result
+}
+
+function isRefuted(checker: Checker, result: CheckResult, history: History, run: RunFacts): boolean {
+  if (checker.name === linearizability.name) return refutesEveryKey(history, run, result)
+  return checker.twin !== undefined && !result.anomalies.some(finding(checker.twin(history, run, keysOf(result))))
+}
+
+/** Makes a result unknown because its recheck disagrees. The counts of its damage are as doubtful as its anomalies. */
+export function retracted({ totals: _, damaged: _damaged, lostAtMs: _times, ...result }: CheckResult): CheckResult {
   const [first] = result.anomalies
-  const reason =
-    `it found ${first?.name} (${first?.sentence}; ops ${first?.ops.join(', ')}), but the recheck does not: ` +
-    'one of the two is wrong, please report it'
+  const ops = first?.ops.length ? `; ops ${first.ops.join(', ')}` : ''
+  const reason = `it found ${first?.name} (${first?.sentence}${ops}), but the recheck does not: one of the two is wrong, please report it`
   return { ...result, ...concluded([], because('checker-failed', reason)), anomalies: [] }
 }
 

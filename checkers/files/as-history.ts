@@ -5,6 +5,7 @@ import { History } from '../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { totalsOf } from '../../harness/core/results/totals.ts'
+import { unknownIfRecheckDisagrees } from '../checker-recheck.ts'
 import {
   damagedPlaces,
   type FileAnomaly,
@@ -52,7 +53,8 @@ export function checkedBy(
     builder.add({ index, time: index, process, type, f, value, ...(of.key === undefined ? {} : { key: of.key }) })
   const operationAt = (index: number) => events[index]?.of as FileOperation
   const history = new History({ ...builder.finish().columns, origin: (index) => originOf(operationAt(index)) })
-  const result = checker.check(history, { schema: {}, requestedFaults: [], expectsFinalPhase: false }, budget)
+  const run = { schema: {}, requestedFaults: [], expectsFinalPhase: false }
+  const result = unknownIfRecheckDisagrees(checker, checker.check(history, run, budget), history, run)
   return {
     anomalies: result.anomalies.map(({ name, sentence, ops }) => ({
       name,

@@ -70,3 +70,10 @@ export function recheckLinearizability(
     return [{ ...about, opinion: 'agrees', ...(op === undefined ? {} : { op }) }]
   })
 }
+
+/** Returns true if the recheck finds a valid order for every key that the result calls violated. It stops at the first key without one. */
+export function refutesEveryKey(history: History, run: RunFacts, result: CheckResult): boolean {
+  return [...Map.groupBy(result.anomalies, ({ key }) => key).values()].every(
+    (anomalies) => recheckLinearizability(history, run, [{ ...result, anomalies }])[0]?.opinion === 'disagrees',
+  )
+}

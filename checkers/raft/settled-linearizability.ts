@@ -7,6 +7,7 @@
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import { undecided } from '../../harness/core/verdict.ts'
+import { unknownIfRecheckDisagrees } from '../checker-recheck.ts'
 import { linearizability } from '../linearizability/linearizability.ts'
 import { SETTLED_ANOMALIES } from './declared.ts'
 import { countFates } from './oracle/fate-counts.ts'
@@ -26,8 +27,13 @@ export const settledLinearizability: Checker = {
   check(history, run, budget) {
     if (run.inside === undefined) return undecided(NAME, because('missing-evidence', NO_LOGS))
     const settled = settle(history, run.inside.raft, run.inside.logged)
+    const found = linearizability.check(settled.history, run, budget)
     // The totals and the damage describe what the clients saw, and not the settled history.
-    const { totals: _, damaged: _damaged, ...result } = linearizability.check(settled.history, run, budget)
+    const {
+      totals: _,
+      damaged: _damaged,
+      ...result
+    } = unknownIfRecheckDisagrees(linearizability, found, settled.history, run)
     return {
       ...result,
       checker: NAME,

@@ -3,13 +3,16 @@ import { describe, expect, it } from 'vitest'
 import { rechecksOf, unknownIfRecheckDisagrees } from '../../checkers/checker-recheck.ts'
 import { compose, runCheckers } from '../../checkers/compose.ts'
 import { CHECKERS } from '../../checkers/index.ts'
+import { linearizability } from '../../checkers/linearizability/linearizability.ts'
 import { recheckResults } from '../../checkers/recheck.ts'
 import { recheckQueue } from '../../checkers/total-queue/recheck.ts'
 import { totalQueue } from '../../checkers/total-queue/total-queue.ts'
 import { type Checker, DEFAULT_BUDGET, type RunFacts } from '../../harness/contracts/checker.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { QUEUE_SCHEMA } from '../../harness/workloads/queue/schema.ts'
+import { REGISTER_SCHEMA } from '../../harness/workloads/register-schema.ts'
 import { queueHistory } from './support/queue-history.ts'
+import { versionedHistory } from './support/register-history.ts'
 
 const RUN: RunFacts = { schema: QUEUE_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
 const LOST = queueHistory(['0 p1', '0 p2', '1 c 2', '0 d / 0 0', '1 d / 0 0'])
@@ -62,6 +65,27 @@ describe('an invalid verdict', () => {
       'unknown',
       'the checker itself failed: TypeError: of the recheck',
     ])
+  })
+})
+
+describe('a violation of linearizability', () => {
+  const run = { ...RUN, schema: REGISTER_SCHEMA, model: 'versioned-register' }
+  const history = versionedHistory(`
+    A: |-a/w1@3-| |-a/w2@5-|
+    B:                         |-a/r1@3-|
+    C:   |-b/w7@4-|                         |-b/r7@4-|`)
+  const found = linearizability.check(history, run, DEFAULT_BUDGET)
+  const blaming = (...keys) => {
+    const check = () => ({ ...found, anomalies: keys.map((key) => ({ ...found.anomalies[0], key })) })
+    return runCheckers([{ ...linearizability, check }], history, run, DEFAULT_BUDGET)[0]
+  }
+
+  it('becomes unknown if the recheck finds a valid order', () => {
+    expect(blaming('b')).toMatchObject({ verdict: 'unknown', anomalies: [], doubts: [{ code: 'checker-failed' }] })
+  })
+
+  it('stays invalid if the recheck confirms it on one of its keys', () => {
+    expect(blaming('b', 'a').verdict).toBe('invalid')
   })
 })
 

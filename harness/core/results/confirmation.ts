@@ -1,6 +1,6 @@
 /**
  * Defines the corroboration of an invalid verdict: a recheck by an independent algorithm, and reruns of the same plan.
- * It is part of the record and never changes the verdict. A recheck that can retract a finding does so earlier, in
+ * It is part of the record and never changes the verdict. If the recheck finds nothing at all, the result has become unknown earlier, in
  * checkers/checker-recheck.ts.
  */
 import type { Verdict } from '../verdict.ts'

@@ -1,5 +1,6 @@
 /** Judges the closing reads: whether a node lacks a write after a later commit, or the cluster never served again. */
 
+import { retracted } from '../../../checkers/checker-recheck.ts'
 import { SCRIPT_KEY } from '../../contracts/script-steps.ts'
 import { because } from '../../core/doubts/doubt.ts'
 import { CHECKERS_FACT, type Fact } from '../../core/fact.ts'
@@ -77,18 +78,9 @@ export function judgeClosing(
   const doubt = isUnread ? because('no-final-read', 'no read followed a committed write') : undefined
   // These reads cover only a sample of the writes.
   const totals = { lost: 0, isLowerBound: true }
-  return {
-    result: {
-      checker: CLOSING_READS,
-      ...concluded(anomalies, doubt),
-      anomalies,
-      totals,
-      stats: { reads: reads.length },
-    },
-    damaged,
-    staleReads,
-    undecidedReads,
-  }
+  const stats = { reads: reads.length }
+  const result = { checker: CLOSING_READS, ...concluded(anomalies, doubt), anomalies, totals, stats }
+  return { result: unknownIfNoStall(result, unserved?.outage, history), damaged, staleReads, undecidedReads }
 }
 
 /** A simulated history may leave out the closing reads. If nothing else names the loss that they proved, a known stale read would excuse it. */
@@ -107,14 +99,15 @@ export function judgeStall(stall: Stall | undefined, plan: AttemptSpec, history:
   const { status, sentence } = stall
   const isProved = status === 'found' && beyondRaft(confirmedFamilies(history)) === undefined
   const anomalies = isProved ? [{ name: STALLED, sentence, ops: [] }] : []
-  return [
-    {
-      checker: 'progress',
-      ...concluded(anomalies, isProved ? undefined : because('missing-evidence', sentence)),
-      anomalies,
-      stats: {},
-    },
-  ]
+  const doubt = isProved ? undefined : because('missing-evidence', sentence)
+  const result = { checker: 'progress', ...concluded(anomalies, doubt), anomalies, stats: {} }
+  return [unknownIfNoStall(result, stall.outage, history)]
+}
+
+/** Makes the result unknown if it has nothing but a stall that the recheck does not find. */
+function unknownIfNoStall(result: CheckResult, outage: Stall['outage'], history: History): CheckResult {
+  const isRefuted = result.anomalies.length === 1 && recheckStall(outage, history, [result])[0]?.opinion === 'disagrees'
+  return isRefuted ? retracted(result) : result
 }
 
 /** The watch finds a stall while the attempt runs. This reads the stored history instead: every node got writes, none succeeded, and no fault changed. */

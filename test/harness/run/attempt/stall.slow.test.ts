@@ -157,17 +157,18 @@ describe('a connected majority that commits no write', () => {
     ])
   })
 
-  it('is confirmed by the history, unless the watch has claimed too much', () => {
+  it('is confirmed by the history, and leaves the attempt unknown if the watch has claimed too much', () => {
     const played = finished(FORM, { disguise: refusingUnderCuts(() => true) })
     const { stall } = played.details
     const opinionOn = (wrong) => {
       const details = { ...played.details, stall: { ...stall, outage: { ...stall.outage, ...wrong } } }
-      return recordOf({ ...played, details }).confirmation.twin[0].opinion
+      const { verdict, confirmation, doubts } = recordOf({ ...played, details })
+      return [verdict, confirmation?.twin[0].opinion ?? doubts.at(-1).code]
     }
     expect([{}, { seconds: stall.outage.seconds + 2 }, { nodes: ['n1', 'n2', 'n3'] }].map(opinionOn)).toEqual([
-      'agrees',
-      'disagrees',
-      'disagrees',
+      ['invalid', 'agrees'],
+      ['unknown', 'checker-failed'],
+      ['unknown', 'checker-failed'],
     ])
   })
 
