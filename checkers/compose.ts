@@ -72,6 +72,8 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   readsMayBeOld: 1,
   finalReadsMayBeOld: 1,
   flushesWrites: 1,
+  silenceMs: 1,
+  removals: 1,
   hasOneLog: 1,
   bindingsMayLag: 1,
   isolation: 1,

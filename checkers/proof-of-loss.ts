@@ -1,6 +1,7 @@
 /** A read that misses a write may only be stale. Reads prove a loss only if they are the final ones, and all of them miss it. */
 import type { RunFacts } from '../harness/contracts/checker.ts'
 import type { Doubt } from '../harness/core/doubts/doubt.ts'
+import { formatDurationMs } from '../harness/core/duration.ts'
 import { type History, NEMESIS, NO_PAIR } from '../harness/core/history/history.ts'
 import { missesOnlyPendingWrites } from './pending-writes.ts'
 import { finalPhaseStart } from './stats.ts'
@@ -32,3 +33,17 @@ export function conclusiveReadsFrom(history: History, { finalReadsMayBeOld, flus
     if (process[index] !== NEMESIS && pair[index] === NO_PAIR) return Infinity
   return !flushesWrites && missesOnlyPendingWrites(history, start) ? Infinity : start
 }
+
+/** Says how long the final reads went on until the op `lastRead`, if that is less than the bound after which silence proves a loss. */
+export function whyStillAwaited(history: History, lastRead: number, { silenceMs = 0 }: RunFacts): string | undefined {
+  const { time } = history.columns
+  const waitedMs = Math.max(0, (time[lastRead] ?? 0) - (time[finalPhaseStart(history) ?? 0] ?? 0)) / 1e6
+  if (waitedMs >= silenceMs) return undefined
+  const waited = `ordeal kept reading for ${Math.floor(waitedMs / 1000)} s`
+  return silenceMs === Infinity
+    ? `${waited}, and nobody has stated how long the system may take`
+    : `${waited} only, and quiet is ${formatDurationMs(silenceMs)}`
+}
+
+export const STATE_A_BOUND =
+  'Give the longest delay that your system allows, as in --set quiet=40s. What is still missing after it counts as lost'

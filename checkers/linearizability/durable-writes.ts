@@ -9,7 +9,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { isProbe } from '../../harness/core/probes.ts'
 import { type Anomaly, concluded, undecided } from '../../harness/core/verdict.ts'
-import { conclusiveReadsFrom, LOSS_UNDECIDED } from '../proof-of-loss.ts'
+import { conclusiveReadsFrom, LOSS_UNDECIDED, STATE_A_BOUND, whyStillAwaited } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { lostElement } from './anomalies/lost-element.ts'
 import { lostValue } from './anomalies/lost-value.ts'
@@ -63,10 +63,19 @@ export const durableWrites: Checker = {
         ),
       )
     if (lost.length > 0 && conclusiveReadsFrom(history, run) === Infinity) return undecided(NAME, LOSS_UNDECIDED)
-    const stats = { keys: written.length, keysWithLoss: lost.length }
-    const totals = { lost: lost.length, isLowerBound: lost.length > 0 }
-    const common = { checker: NAME, anomalies: lost.slice(0, REPORTED_MAX), stats, totals }
-    if (lost.length > 0) return { ...common, verdict: 'invalid' }
+    const awaited = lost.length > 0 ? whyStillAwaited(history, lastReadIn(written), run) : undefined
+    const proved =
+      awaited === undefined
+        ? lost
+        : written.flatMap((each) => lossOf(history, historyModel, onlyShown(historyModel, each)) ?? [])
+    if (lost[0] !== undefined && proved.length === 0) {
+      const sentence = `an acknowledged write to ${lost[0].key ?? 'the object'} never showed, and may be lost or only late: ${awaited}`
+      return undecided(NAME, { ...because('delivery-pending', sentence, STATE_A_BOUND), mayBe: 'lost-write' })
+    }
+    const stats = { keys: written.length, keysWithLoss: proved.length }
+    const totals = { lost: proved.length, isLowerBound: proved.length > 0 }
+    const common = { checker: NAME, anomalies: proved.slice(0, REPORTED_MAX), stats, totals }
+    if (proved.length > 0) return { ...common, verdict: 'invalid' }
     const final = finalPhaseStart(history) ?? Infinity
     const reason = written.map((keyHistory) => doubtOf(historyModel, keyHistory, final)).find(Boolean)
     return { ...common, ...concluded([], reason) }
@@ -87,6 +96,22 @@ function lossOf(history: History, historyModel: HistoryModel, keyHistory: KeyHis
   if (!isOfRegister(historyModel)) return lostElement(history, keyHistory)
   const found = lostValue(history, { describe: describerOf(history), historyModel, keyHistory })
   return found && anomalyOf(history, keyHistory, found)
+}
+
+function lastReadIn(keys: readonly KeyHistory[]): number {
+  const lastOf = ({ operations }: KeyHistory) => operations.findLast(({ input }) => input.f === 'read')?.call ?? 0
+  return keys.reduce((last, each) => Math.max(last, lastOf(each)), 0)
+}
+
+/** Gives an unknown outcome to each write that no read has shown. Such a write may be late, whereas one that was shown has vanished. */
+function onlyShown(historyModel: HistoryModel, keyHistory: KeyHistory): KeyHistory {
+  const shown = new Set(keyHistory.operations.flatMap(({ input, output }) => (input.f === 'read' ? output : [])))
+  const operations = keyHistory.operations.map((operation) => {
+    const { input, output, call } = operation
+    const changes = isOfRegister(historyModel) ? historyModel.effect(input, output).writes : input.f !== 'read' && input
+    return changes && !shown.has(changes.value) ? { input, call } : operation
+  })
+  return { ...keyHistory, operations }
 }
 
 function doubtOf(historyModel: HistoryModel, { key, operations }: KeyHistory, final: number): Doubt | undefined {

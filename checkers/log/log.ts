@@ -41,6 +41,7 @@ import {
 } from './oddity.ts'
 import { pollOrder, sendOrder } from './order.ts'
 import { recheckLog } from './recheck.ts'
+import { withoutExpired } from './retention.ts'
 import { hasSteps, stepOperations } from './steps.ts'
 
 const NAME = 'log'
@@ -59,7 +60,8 @@ export const logChecker: Checker = {
 
 function judged(history: History, run: RunFacts): CheckResult {
   const finalPhase = run.expectsFinalPhase ? (finalPhaseStart(history) ?? Infinity) : 0
-  return hasSteps(history) ? judgedSteps(history, finalPhase) : judgedPlain(history, run, finalPhase)
+  const result = hasSteps(history) ? judgedSteps(history, finalPhase) : judgedPlain(history, run, finalPhase)
+  return withoutExpired(result, history, run)
 }
 
 function judgedSteps(history: History, finalPhase: number): CheckResult {

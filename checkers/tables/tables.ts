@@ -28,10 +28,12 @@ export const tables: Checker = {
   comparesReplicas: true,
   applies: ({ schema }) => READ_TABLE in schema || 'no operation reads a table',
   twin: recheckTables,
-  check(history) {
+  check(history, { removals }) {
     const seen = tableHistoryOf(history)
     const finals = finalReadsOf(seen)
-    const wrong = wrongKeysOf(seen, finals)
+    const found = wrongKeysOf(seen, finals)
+    const resent = found.filter((each) => removals?.resends && followsTombstone(each, seen))
+    const wrong = found.filter((each) => !resent.includes(each))
     const stuck = finals.filter(isStuck)
     const anomalies = [
       ...Map.groupBy(wrong, ({ name }) => name)
@@ -45,7 +47,11 @@ export const tables: Checker = {
     const settled = finals.flatMap(({ settled }) => settled ?? [])
     return {
       checker: NAME,
-      ...concluded(anomalies, stuck.length > 0 ? undefined : (unread ?? uncleanedDoubt(seen))),
+      ...concluded(
+        anomalies,
+        resent[0] && resentDoubt(resent[0]),
+        stuck.length > 0 ? undefined : (unread ?? uncleanedDoubt(seen)),
+      ),
       anomalies,
       stats: { replicas: settled.map(({ replica }) => replica), keys: settled[0]?.rows.length ?? 0 },
       // The cleaner removes a record that a later one has replaced, so nobody can tell whether it was lost before.
@@ -66,6 +72,20 @@ function wrongKeysOf({ sent, reads }: TableHistory, finals: readonly FinalReads[
   const explained = new Set(wrong.map(({ key }) => key))
   const differences = settled.flatMap((read, i) => settled.slice(0, i).flatMap((other) => differencesOf(read, other)))
   return [...wrong, ...differences.filter(({ key }) => !explained.has(key))]
+}
+
+/** Returns true if the key lacks its value, and had an earlier tombstone outside a transaction. A transaction stores no record twice. */
+function followsTombstone({ name, key, row, due }: WrongKey, { sent }: TableHistory): boolean {
+  if (name !== 'lost-write' || row !== undefined || due === undefined) return false
+  return sent.some((each) => each.key === key && each.value === null && each.outcome === 'ok' && !each.isTransactional)
+}
+
+function resentDoubt({ key, due }: WrongKey): Doubt {
+  return because(
+    'loss-undecided',
+    `key ${key} lacks its acknowledged value ${due?.value}, which is lost, or deleted by a tombstone that the producer sent twice`,
+    'To decide it, make the producer idempotent, or switch off its retries',
+  )
 }
 
 function ofKeys(same: readonly WrongKey[], finals: readonly FinalReads[], history: History): KnownAnomaly {

@@ -9,14 +9,16 @@
  * unknown outcome.
  */
 
-import type { Checker } from '../../harness/contracts/checker.ts'
-import { because } from '../../harness/core/doubts/doubt.ts'
+import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
+import { because, type Doubt } from '../../harness/core/doubts/doubt.ts'
+import { formatDurationMs } from '../../harness/core/duration.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { partsOf } from '../../harness/core/history/parts.ts'
 import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { concluded, undecided } from '../../harness/core/verdict.ts'
 import { added, type Figures, namedDamage } from '../figures.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
+import { STATE_A_BOUND, whyStillAwaited } from '../proof-of-loss.ts'
 import { QUEUE_ANOMALIES } from './declared.ts'
 import { applies, type Delivery, judgeQueues, type Publish, type QueueHistory } from './queue-history.ts'
 import { recheckQueue } from './recheck.ts'
@@ -41,7 +43,7 @@ const THOUGH_FAILED: Kind = { name: 'delivered-though-failed', sentence: 'the pu
 
 type Judged = {
   readonly anomalies: readonly KnownAnomaly[]
-  readonly doubt: string | undefined
+  readonly doubt: Doubt | undefined
   readonly figures: Figures
   /** The invocations of the lost messages, without as many as dequeues of unknown outcome may have taken. */
   readonly lost: readonly number[]
@@ -54,8 +56,8 @@ export const totalQueue: Checker = {
   anomalies: QUEUE_ANOMALIES,
   applies: (run) => ('enqueue' in run.schema && 'dequeue' in run.schema) || applies(run),
   twin: (history, _run, keys) => partsOf(history, keys).flatMap(recheckQueue),
-  check(history, { windows }) {
-    const judged = judgeQueues(history, judge, windows)
+  check(history, run) {
+    const judged = judgeQueues(history, (_, queue) => judge(history, queue, run), run.windows)
     if (typeof judged === 'string') return undecided(NAME, because('unreadable-history', judged))
     const anomalies = judged.flatMap((each) => each.anomalies)
     const stats = judged.map(({ figures }) => figures).reduce(added, {})
@@ -66,7 +68,7 @@ export const totalQueue: Checker = {
     const damaged = { lost, duplicated: judged.flatMap((each) => each.duplicated) }
     const common = { checker: NAME, anomalies, stats, totals, ...namedDamage(history, damaged) }
     const doubt = judged.find((each) => each.doubt !== undefined)?.doubt
-    if (doubt !== undefined) return { ...common, ...concluded(anomalies, because('no-final-read', doubt)) }
+    if (doubt !== undefined) return { ...common, ...concluded(anomalies, doubt) }
     const isIdle = anomalies.length === 0 && confirmed + sent === 0
     return {
       ...common,
@@ -75,7 +77,7 @@ export const totalQueue: Checker = {
   },
 }
 
-function judge(history: History, queue: QueueHistory): Judged {
+function judge(history: History, queue: QueueHistory, run: RunFacts): Judged {
   const published = new Map(queue.publishes.map((publish) => [publish.message, publish]))
   const deliveries = new Map<number, { count: number; unflagged: number }>()
   const odd: { readonly delivery: Delivery; readonly kind: Kind }[] = []
@@ -94,10 +96,7 @@ function judge(history: History, queue: QueueHistory): Judged {
   const lost = lossesOf(queue, delivered, 'ok')
   const lostSent = lossesOf(queue, delivered, 'sent')
   const missing = lost.length + lostSent.length
-  const mayBeTaken = missing > 0 && missing <= queue.unknownDequeues
-  const doubt = mayBeTaken
-    ? `${queue.unknownDequeues} dequeues of unknown outcome may have taken them`
-    : doubtOf(history, queue)
+  const doubt = missing === 0 ? undefined : doubtAbout(missing, history, queue, run)
   const place = (of: string) => lost.filter((loss) => loss.place === of).length
   const counted = (outcome: string) => queue.publishes.filter((publish) => publish.outcome === outcome)
   const all = [...deliveries.values()]
@@ -107,13 +106,16 @@ function judge(history: History, queue: QueueHistory): Judged {
     duplicated: [...deliveries].flatMap(([id, { count }]) => (count > 1 ? (published.get(id)?.invocation ?? []) : [])),
     anomalies: [
       ...(doubt === undefined
-        ? [...lossAnomalies(history, queue, lost, LOST), ...lossAnomalies(history, queue, lostSent, LOST_SENT)]
+        ? [
+            ...lossAnomalies(history, queue, lost, LOST, run),
+            ...lossAnomalies(history, queue, lostSent, LOST_SENT, run),
+          ]
         : []),
       ...[...Map.groupBy(odd, ({ kind }) => kind).values()]
         .flatMap((same) => same.slice(0, REPORTED_MAX))
         .map(({ delivery, kind }) => oddity(history, queue, delivery, kind)),
     ],
-    doubt: missing > 0 && doubt !== undefined ? `${missing} messages were not delivered, but ${doubt}` : undefined,
+    doubt,
     figures: {
       confirmed: counted('ok').length,
       sent: counted('sent').length,
@@ -132,12 +134,29 @@ function judge(history: History, queue: QueueHistory): Judged {
   }
 }
 
+/** Says why this many undelivered messages need not be lost. */
+function doubtAbout(missing: number, history: History, queue: QueueHistory, run: RunFacts): Doubt | undefined {
+  const unsettled =
+    missing <= queue.unknownDequeues
+      ? `${queue.unknownDequeues} dequeues of unknown outcome may have taken them`
+      : doubtOf(history, queue)
+  const undelivered = `${missing} messages were not delivered`
+  if (unsettled !== undefined) return because('no-final-read', `${undelivered}, but ${unsettled}`)
+  const awaited = whyStillAwaited(history, queue.reports.at(-1)?.invocation ?? 0, run)
+  if (awaited === undefined) return undefined
+  return because('delivery-pending', `${undelivered}, and may be lost or only late: ${awaited}`, STATE_A_BOUND)
+}
+
 function lossAnomalies(
   history: History,
   { key, reports, unknownDequeues }: QueueHistory,
   losses: readonly Loss[],
   { name, sentence }: Kind,
+  { silenceMs }: RunFacts,
 ): readonly KnownAnomaly[] {
+  // A dequeue that returns nothing does not show whether the broker holds a message back.
+  const end =
+    silenceMs === undefined ? 'is empty' : `delivered nothing for ${formatDurationMs(silenceMs)} (--set quiet)`
   const proof = reports.at(-1)?.invocation
   const queue = key === undefined ? '' : `queue '${key}': `
   const fate =
@@ -146,7 +165,7 @@ function lossAnomalies(
       : `it is one of ${losses.length} that no dequeue returned, of which dequeues of unknown outcome can have taken only ${unknownDequeues}`
   return losses.slice(0, REPORTED_MAX).map(({ publish: { message, invocation } }) => ({
     name,
-    sentence: `${queue}message ${message} ${sentence} ${whoWhen(history, invocation)}, but ${fate}, and at the end the queue is empty`,
+    sentence: `${queue}message ${message} ${sentence} ${whoWhen(history, invocation)}, but ${fate}, and at the end the queue ${end}`,
     ops: opsOf(history, proof === undefined ? [invocation] : [invocation, proof]),
     ...(key === undefined ? {} : { key }),
   }))

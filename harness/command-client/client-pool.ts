@@ -9,6 +9,7 @@
 import { type AsyncClient, CLIENT_STARTING } from '../contracts/client.ts'
 import { until } from '../contracts/until.ts'
 import type { CommandClient } from './command-client.ts'
+import { isRenewal } from './renewal.ts'
 
 const LOOK_AGAIN_MS = 20
 const STILL_STARTING = { code: CLIENT_STARTING, message: 'the process of the client was still starting' }
@@ -22,6 +23,9 @@ export class ClientPool {
   open(start: () => CommandClient): AsyncClient {
     // Discard spare processes that have exited, as some do if they find no server at their start.
     this.#spares = this.#spares.filter(({ hasEnded }) => !hasEnded)
+    // A spare may have connected when it started, long ago. The run is about to end, so none takes its place.
+    const wantsSpares = !isRenewal()
+    const retired = Promise.all((wantsSpares ? [] : this.#spares.splice(0)).map((spare) => spare.close()))
     const client = this.#spares.shift() ?? start()
     let [isHeld, isClosed] = [true, false]
     this.#open += 1
@@ -31,7 +35,7 @@ export class ClientPool {
       if (!isFree()) await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, isFree)
       if (isClosed) return
       isHeld = false
-      while (this.#spares.length < this.#open) this.#spares.push(start())
+      while (wantsSpares && this.#spares.length < this.#open) this.#spares.push(start())
     })().catch(() => {}) // A spare is optional. If no process can be started, a later `open` throws.
     return {
       invoke: async (request, deadlineMs) => {
@@ -46,7 +50,7 @@ export class ClientPool {
         this.#open -= 1
         this.#startsSlowly ||= client.isStarting
         if (isHeld) this.#spares.unshift(client)
-        await (isHeld ? released : client.close())
+        await Promise.all([isHeld ? released : client.close(), retired])
         // End the spare processes if no client is open. A run that replaces its only client has opened the new one by now.
         if (this.#open === 0) await Promise.all(this.#spares.splice(0).map((spare) => spare.close()))
       },

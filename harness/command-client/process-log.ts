@@ -7,6 +7,7 @@ import { appendFileSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncClient } from '../contracts/client.ts'
 import { hideSecrets } from '../core/hide-secrets.ts'
+import { isRenewal } from './renewal.ts'
 
 /** A log ends after this many characters, so that a client that logs in a loop cannot fill the disk. */
 const LOG_MAX = 64 * 2 ** 20
@@ -43,7 +44,8 @@ export class ProcessLog {
 
   /** Returns the same client, whose process logs to NAME.log if it has one. A control's process is not counted. */
   follow(name: string, client: AsyncClient, isControl = false): AsyncClient {
-    const join = () => this.#join(name, isControl)
+    const isPlanned = isRenewal()
+    const join = () => this.#join(name, isControl, isPlanned)
     return {
       invoke: (request, deadlineMs) => context.run(join, () => client.invoke(request, deadlineMs)),
       close: () => client.close(),
@@ -56,14 +58,15 @@ export class ProcessLog {
     this.replacements = 0
   }
 
-  #join(name: string, isControl: boolean): ProcessListener {
+  /** A process whose start ordeal has planned is no replacement, although its predecessor was closed. */
+  #join(name: string, isControl: boolean, isPlanned: boolean): ProcessListener {
     const label = isControl ? 'control' : `#${++this.processes}`
     const onStderr = (line: string) => this.#write(name, `[${label}] ${hideSecrets(line)}\n`)
     onStderr('ordeal: this process gets its first request')
     if (isControl) return { onStderr, onCrash: () => {}, onClose: () => {} }
     if (this.#vacancies > 0) {
       this.#vacancies -= 1
-      this.replacements += 1
+      if (!isPlanned) this.replacements += 1
     }
     return {
       onStderr,

@@ -10,12 +10,13 @@
 import type { NemesisAction } from '../../nemesis/tasks/nemesis-script.ts'
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, GeneratorStep, OpRequest, Worker } from '../contracts/generator.ts'
-import { HarnessError, invariant, PluginError } from '../core/errors.ts'
+import { invariant, PluginError } from '../core/errors.ts'
 import type { ClientOp, FaultOp, Op, OpError, PhaseOp, RunPhase } from '../core/history/op.ts'
 import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import { FIRST_PROBE, isProbe } from '../core/probes.ts'
 import { shortList } from '../core/short-list.ts'
+import { generatorError } from './generator-error.ts'
 import type { Command, ConductorEvent, Program, Reaction } from './protocol.ts'
 
 /** Only this many contract breaches are stored. Further ones are only counted. */
@@ -40,6 +41,8 @@ export class Conductor {
   /** The open invocation of each client worker. */
   readonly #open: (OpenInvocation | undefined)[] = []
   readonly #windows: (OpenWindow | undefined)[] = []
+  /** These workers get a new process and a new client for their next operation in this phase. */
+  #outdated = new Set<Worker>()
   #nextProbeProcess = FIRST_PROBE
   #openProbes = 0
   #index = 0
@@ -95,6 +98,10 @@ export class Conductor {
       this.#generators[0] = EXHAUSTED
   }
 
+  renewClients(): void {
+    this.#outdated = new Set(this.#workers)
+  }
+
   get hasBreach(): boolean {
     return this.#breachCount > 0
   }
@@ -139,6 +146,7 @@ export class Conductor {
         // The final reads must see what the probes wrote.
         if (isRecovery && this.#openProbes > 0) return
         this.#generators.shift()
+        this.#outdated.clear()
         this.#begun = false
         continue
       }
@@ -203,12 +211,21 @@ export class Conductor {
   #begin(worker: number, request: OpRequest): Command & { type: 'invoke' } {
     const { nodes, concurrency, inFlight = 1 } = this.#program
     const { f, value, key, values } = request
-    const process = this.#process[worker] as number
+    const isRenewal = this.#outdated.delete(worker)
+    const process = (this.#process[worker] as number) + (isRenewal ? concurrency * inFlight : 0)
+    this.#process[worker] = process
     const node = nodes[worker % nodes.length] as string
     const open = { process, request, node }
     this.#open[worker] = open
     const clientRequest = key === undefined ? { f, value } : { f, value, key }
-    const command = { type: 'invoke', worker, process, node, request: clientRequest } as const
+    const command = {
+      type: 'invoke',
+      worker,
+      process,
+      node,
+      request: clientRequest,
+      ...(isRenewal && { isRenewal }),
+    } as const
     if (values === undefined) {
       this.#recordInvocation(open)
       return command
@@ -370,16 +387,6 @@ export class Conductor {
       facts: { breaches: [`${why}: ${shown}`] },
     })
   }
-}
-
-/** Reports an error thrown by a generator as a bug in that plugin, as drive-async.ts does for clients. */
-function generatorError(error: unknown): HarnessError {
-  if (error instanceof HarnessError) return error
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  return new PluginError('GENERATOR_THREW', `a generator threw an error: ${text}`, {
-    hint: 'Contract: harness/contracts/generator.ts',
-    cause: error,
-  })
 }
 
 /**

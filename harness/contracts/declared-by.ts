@@ -49,6 +49,7 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
   const all = { ...defaults, ...settings }
   const isolation = calls(TRANSACTION) && system?.isolation?.(all)
   const election = calls('leads') && (isOwn ? USUAL_ELECTION : system?.election?.(all))
+  const removals = system?.removals?.({ ...all, ...Object.values(run.readBack?.nodes ?? {})[0] })
   const shortened = [
     ...(system?.configuration?.shortened?.(run.settings, run.attached !== undefined) ?? []),
     ...Object.entries(services?.shortened ?? {}).flatMap(([name, text]) =>
@@ -63,6 +64,7 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
     ...(shortened.length > 0 && { shortened }),
     ...(fixes && { serviceFixes: fixes }),
     ...(system?.readsMayBeOld?.(all) === true && { readsMayBeOld: true }),
+    ...(removals && { removals }),
     ...(system?.hasOneLog && calls('write') && { hasOneLog: true }),
     ...(system?.bindingsMayLag?.({ ...run, settings: { ...run.settings, ...settings } }) === true && {
       bindingsMayLag: true,

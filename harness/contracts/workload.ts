@@ -50,6 +50,8 @@ export type WorkloadContext = {
   readonly isolation?: string | undefined
   /** How many workers need to make the final reads. By default all do. */
   readonly readers?: number
+  /** If true, new clients make these final reads, so nothing that earlier clients have read may be left out. */
+  readonly hasNewClients?: boolean
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
   /** The kinds of object that the system's client can make. */
@@ -78,6 +80,8 @@ export type WorkloadClosing = {
   readonly isServed?: { readonly [f: string]: (answer: Json) => boolean }
   /** Says what the system must do by itself at the end, such as to deliver messages. Without it, answers to requests are enough. */
   readonly progress?: (settings: Settings) => WorkloadProgress
+  /** If set, the final reads depend on what the clients hold, such as subscriptions, so they are not made by new clients. */
+  readonly keepsClients?: true
   /** If set, the final phase times the recovery, so the workload resumes only after it. */
   readonly comesLast?: true
   /**
@@ -85,7 +89,7 @@ export type WorkloadClosing = {
    * again after the final reads. No checker judges these writes.
    */
   readonly writeTo?: (key: string, number: number) => ClientRequest
-  /** If set, the final reads change nothing, so they are repeated while each node leads in turn. That needs `writeTo`. */
+  /** If set, the final reads change nothing, so new clients repeat them, and so does each node's turn as the leader. The turns need `writeTo`. */
   readonly repeatsReads?: true
   /**
    * With this request, a client makes its own node the leader for such a turn, so that no link has to be cut. The answer is false if the node

@@ -21,6 +21,7 @@ import { effortOf, type Tried } from './judge/effort.ts'
 import { leaderFactsOf } from './judge/election-of.ts'
 import { type Findings, reachVerdict, seenByTheRun, whyNotRecovered } from './judge/judge.ts'
 import { withNamedDamage } from './judge/missed-writes.ts'
+import { withOldConnections } from './judge/old-connections.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { type SeenStandstills, standstillResults } from './judge/standstills.ts'
 import { faultSummaries } from './judge/summary.ts'
@@ -70,7 +71,8 @@ export function judgeHistory(
       : conclude(subject, history, seen, checked)
   const { scenario } = subject
   const circumstances = { ...seen.circumstances, ...fields }
-  return reachVerdict(scenario, withNamedDamage({ ...circumstances, scenario, results }, history), circumstances)
+  const named = withNamedDamage({ ...circumstances, scenario, results }, history)
+  return reachVerdict(scenario, withOldConnections(named, history), circumstances)
 }
 
 /** Returns the facts that the judge gives to the checkers. A caller whose checkers are asynchronous needs them beforehand. */

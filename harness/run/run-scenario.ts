@@ -316,8 +316,8 @@ export async function runOnServers(
     store.append(op)
     if (run.workload.retirement) cluster.followQueue?.(successorAt('k0', op.time, run.workload.retirement))
     for (const observer of observers) observer.onOp?.(op)
-    const { phase, leader } = isPhaseOp(op) ? op.value : {}
-    if ((phase === 'main' || phase === 'recovery' || phase === 'final') && leader === undefined) run.onStage?.(phase)
+    const { phase, leader, isRepeated } = isPhaseOp(op) ? op.value : {}
+    if ((phase === 'main' || phase === 'recovery' || phase === 'final') && !leader && !isRepeated) run.onStage?.(phase)
   })
   const failing = new AbortController()
   const flushing = setInterval(() => {

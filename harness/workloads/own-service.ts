@@ -38,6 +38,6 @@ export const ownService: Workload = {
   generator: () => sequence(),
   finalGenerator: () => sequence(),
   awaited: () => 'the service to become idle',
-  closing: {},
+  closing: { keepsClients: true },
   checkers: [EVENTUALLY, 'stats'],
 }

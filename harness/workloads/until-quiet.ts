@@ -10,7 +10,13 @@ const FAILURES_MAX = 20
 /** The reads end after this long and the quiet time, in case messages never stop coming. */
 const READING_MAX_NS = 120_000_000_000
 
-type Reading = { readonly request: ClientRequest; readonly quietNs: number; isEmpty(answer: Json): boolean }
+type Reading = {
+  readonly request: ClientRequest
+  readonly quietNs: number
+  isEmpty(answer: Json): boolean
+  /** While this returns true, the reads go on however long they have been empty. */
+  awaitsMore?(nowNs: number): boolean
+}
 /** Both counts begin again with each message. */
 type Progress = { readonly empty: number; readonly failed: number; readonly notBeforeNs: number }
 
@@ -24,7 +30,8 @@ export function readUntilQuiet(reading: Reading): Generator {
 function readOn(reading: Reading, { empty, failed, notBeforeNs }: Progress): Generator {
   return {
     next({ free: [worker], timeNs }) {
-      if ((empty - 1) * PAUSE_NS >= reading.quietNs || failed >= FAILURES_MAX) return DONE
+      const isQuiet = (empty - 1) * PAUSE_NS >= reading.quietNs && !reading.awaitsMore?.(timeNs)
+      if (isQuiet || failed >= FAILURES_MAX) return DONE
       if (timeNs < notBeforeNs) return pending(this, notBeforeNs)
       if (worker === undefined) return pending(this, undefined)
       const waiting: Generator = {

@@ -42,7 +42,12 @@ export type Frame = {
 
 /** Returns the start of each phase of the run, as marked in the history. */
 export function phasesOf(history: History): readonly Phase[] {
-  const marks = [...nemesisOps(history).filter(isPhaseOp).take(8)]
+  const marks = [
+    ...nemesisOps(history)
+      .filter(isPhaseOp)
+      .filter(({ value }) => !value.isRepeated)
+      .take(8),
+  ]
   // Each turn of the epilogue has two marks of its own, whose labels would cover the others.
   const epilogue = marks.findIndex((op) => op.value.phase === 'epilogue')
   const shown = epilogue === -1 ? marks : marks.slice(0, epilogue + 1)

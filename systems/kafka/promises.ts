@@ -9,6 +9,7 @@ import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { DAMAGE_FAULTS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { COMPACTED_LOG, shortDeleteRetention } from './compaction.ts'
 import * as exposures from './exposures.ts'
+import { REACHABLE_BYTES } from './retention.ts'
 
 const DESIGN = 'kafka.apache.org/documentation, "Design"'
 const REPLICATION = `${DESIGN}, "Replication"`
@@ -210,7 +211,7 @@ export const promises: readonly PromiseRow[] = [
 ]
 
 /** With a retention below these values, Kafka may delete records during a run. */
-const RETENTION_MIN = { 'topic.retention.ms': 3_600_000, 'topic.retention.bytes': 2 ** 27 }
+const RETENTION_MIN = { 'topic.retention.ms': 3_600_000, 'topic.retention.bytes': REACHABLE_BYTES }
 
 const INTERNAL_REPLICAS = ['server.offsets.topic.replication.factor', 'server.transaction.state.log.replication.factor']
 

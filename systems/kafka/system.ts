@@ -19,6 +19,7 @@ import { kafkaMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
+import { removals } from './retention.ts'
 import { isServer } from './server-files.ts'
 import { kafkaServices } from './service/support.ts'
 import { VERSION_COMMAND } from './start.ts'
@@ -105,6 +106,7 @@ export const kafka: ContainerSystem = {
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),
   },
   leader: async (...question) => (await import('./status.ts')).leader(...question),
+  removals,
   failsOver: ({ settings, nodes }) =>
     nodes >= 3 && (settings['leader'] === 'controller' || settings['replication'] !== '1'),
   features: async (node, deadlineMs) => (await import('./status.ts')).features(node, deadlineMs),

@@ -77,7 +77,12 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     'yaml',
   ],
 
-  'harness/run/': [...BASE, ...harness('conductor/', 'generator/', 'observers/'), 'systems/*', 'nemesis/'],
+  'harness/run/': [
+    ...BASE,
+    ...harness('command-client/', 'conductor/', 'generator/', 'observers/'),
+    'systems/*',
+    'nemesis/',
+  ],
   'harness/run/closing/': [
     ...BASE,
     'nemesis/families/',

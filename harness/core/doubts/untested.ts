@@ -78,7 +78,7 @@ export const UNSEEN_END = {
     remedy: 'Change the set-up as the result says.',
   },
   'loss-undecided': {
-    meaning: 'The last reads miss an acknowledged write, but they may be stale.',
+    meaning: 'The last reads miss an acknowledged write, but they may be stale, or the settings allow its removal.',
     remedy: 'Treat it as a possible loss. To decide it, run again with reads that must be current.',
   },
   'delivery-pending': {

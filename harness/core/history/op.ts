@@ -83,8 +83,11 @@ export type PhaseOp = {
   readonly process: 'nemesis'
   readonly type: 'info'
   readonly f: 'phase'
-  /** Final reads within the epilogue name the node that ordeal has made the `leader` for them. */
-  readonly value: { readonly phase: RunPhase; readonly leader?: string }
+  /**
+   * Final reads within the epilogue name the node that ordeal has made the `leader` for them. With `isRepeated`, new clients repeat the final
+   * reads that the old ones have just made.
+   */
+  readonly value: { readonly phase: RunPhase; readonly leader?: string; readonly isRepeated?: true }
 }
 
 /**

@@ -74,7 +74,7 @@ export function findOutages(
   for (let index = 0; index < history.length; index++) {
     const op = process[index] === NEMESIS && history.op(index)
     if (op && isFaultOp(op) && op.value.phase === 'planned') evidence.faultsNs.push(op.time)
-    if (op && isPhaseOp(op) && op.value.phase === 'final') finalNs = op.time
+    if (op && isPhaseOp(op) && op.value.phase === 'final' && !op.value.isRepeated) finalNs = op.time
     const of = outageKindAsked(history, index, rules)
     if (of === undefined || isIgnored?.(process[index] as number)) continue
     const n = node[index] as number

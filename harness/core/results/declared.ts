@@ -83,6 +83,14 @@ export type AppliedSettings = {
   readonly safety?: readonly SafetyValue[]
 }
 
+/** The ways in which the settings let an acknowledged record of a log disappear without a loss. */
+export type Removals = {
+  /** With this assignment, the broker may delete the beginning of a log once that is `afterMs` old. */
+  readonly retention?: { readonly setting: string; readonly afterMs: number }
+  /** A producer may store a record twice, so the copy of a tombstone may delete a newer value. */
+  readonly resends?: true
+}
+
 /** The defaults, promised guarantees and other properties of a run's system, workload and faults, given that run's settings. */
 export type Declared = {
   readonly defaults: { readonly [setting: string]: string }
@@ -96,6 +104,7 @@ export type Declared = {
   /** In the test of a service, how to fix each mistake on this broker. */
   readonly serviceFixes?: { readonly [mistake: string]: string }
   readonly readsMayBeOld?: true
+  readonly removals?: Removals
   readonly hasOneLog?: true
   readonly bindingsMayLag?: true
   readonly isolation?: IsolationName

@@ -5,6 +5,7 @@
  */
 import { BUILT_IN_CHECKERS } from '../../../checkers/index.ts'
 import type { Generator } from '../../contracts/generator.ts'
+import type { Workload } from '../../contracts/workload.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
 import { type ClientOp, isClientOp, isFaultOp, isPhaseOp, type Op } from '../../core/history/op.ts'
@@ -19,10 +20,12 @@ import { sleep } from '../../generator/sleep.ts'
 import { timeLimit } from '../../generator/time-limit.ts'
 import type { ObserverOfClients } from '../../observers/run-observer.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
+import { factsOfRun } from '../judge/run-facts.ts'
 import type { Subject } from '../subject.ts'
 import { DeliveryWatch } from './delivery-watch.ts'
 import { Epilogue, type LeaderAccess } from './epilogue.ts'
 import { ExpiryWatch } from './expiry-watch.ts'
+import { LateWrites } from './late-writes.ts'
 import { LatencyWatch } from './latency-watch.ts'
 import type { ProgressOutcome, ProgressWatch, RunPart } from './progress-watch.ts'
 import { ReadWatch } from './read-watch.ts'
@@ -50,6 +53,8 @@ export type ClosingParts = {
   readonly isMember: (node: string) => boolean
   readonly leaders?: LeaderAccess | undefined
   readonly hasMovedClocks: () => boolean
+  /** Gives each worker a new client for its next operation. Simulated requests have no connections, so only a real run has this. */
+  readonly renewClients?: (() => void) | undefined
 }
 
 export class ClosingPhase {
@@ -59,6 +64,7 @@ export class ClosingPhase {
   readonly #parts: ClosingParts
   readonly #recovery: RecoveryWatch
   readonly #reads: ReadWatch
+  readonly #lateWrites: LateWrites
   readonly #latencies: LatencyWatch
   readonly #progress: ProgressWatch | undefined
   /** The node that each worker calls. */
@@ -80,6 +86,7 @@ export class ClosingPhase {
     this.#subject = subject
     this.#parts = parts
     this.#recovery = new RecoveryWatch(workload, parts.isMember)
+    this.#lateWrites = new LateWrites(factsOfRun(subject))
     this.#latencies = new LatencyWatch(workload.schema)
     const progress = workload.closing?.progress?.(scenario.settings)
     this.#progress = progress && ('grants' in progress ? new ExpiryWatch(progress) : new DeliveryWatch(progress))
@@ -97,6 +104,7 @@ export class ClosingPhase {
   note(op: Op): void {
     this.#ops = op.index + 1
     this.epilogue?.note(op)
+    this.#lateWrites.note(op)
     if (isFaultOp(op)) this.#recovery.noteFault(op.time)
     else if (isPhaseOp(op) && op.value.phase === 'recovery') this.#beginRecovery(op.time)
     else if (isClientOp(op) && !isProbe(op.process)) this.#latencies.note(op, this.#partAt(op.time))
@@ -131,6 +139,7 @@ export class ClosingPhase {
   get awaited(): string | undefined {
     if (this.#stage === 'epilogue') return this.epilogue?.awaited
     if (this.#stage === 'progressing') return `${this.#progress?.awaited} (up to ${this.recoveryNs / 1e9} s)`
+    if (this.#stage === 'reading') return this.#lateWrites.awaited
     if (this.#stage === 'catching up') return 'the replicas to catch up'
     return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.recoveryNs / 1e9} s)` : undefined
   }
@@ -166,8 +175,30 @@ export class ClosingPhase {
     this.#stage = 'waiting'
   }
 
-  *read(finalReads: Generator): Stages<number> {
+  /**
+   * An old connection may still reach a deposed primary, so new clients make the final reads. If those can be repeated, the old clients
+   * make them first, which shows whether both reach the same data. A user's checker may rely on a single final phase.
+   */
+  *read(finalReads: () => Generator, ofNewClients: () => Generator): Stages<number> {
+    const { renewClients, isCutShort } = this.#parts
+    const { workload } = this.#subject
+    const renews =
+      renewClients !== undefined && this.#served && !workload.judgesEachNode && !workload.closing?.keepsClients
     this.#stage = 'reading'
+    if (renews && workload.closing?.repeatsReads && !hasOwnChecker(workload)) {
+      yield* this.#readOnce(finalReads())
+      yield single({ worker: 'nemesis', f: 'phase', value: { phase: 'final', isRepeated: true } })
+      this.#reads.beginAgain(this.#recovery.readers.demand)
+    }
+    if (renews) renewClients()
+    const reads = renews ? ofNewClients : finalReads
+    const beganNs = yield sequence()
+    const readNs = yield* this.#readOnce(reads())
+    if (this.#served && !isCutShort()) yield* this.#lateWrites.wait(reads, beganNs)
+    return readNs
+  }
+
+  *#readOnce(finalReads: Generator): Stages<number> {
     const readNs = yield this.#parts.isNotReady() ? takeWhile(() => !this.#isFutile, finalReads) : finalReads
     if (!this.#parts.isCutShort()) yield* this.#reads.complete(this.#recovery.readers, this.recoveryNs)
     return readNs
@@ -226,9 +257,8 @@ export class ClosingPhase {
    * twice. A user's own checker might take those for the last ones.
    */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
-    const { name, closing, hasNoReads, checkers } = this.#subject.workload
-    const hasOwnChecker = checkers.some((checker) => !BUILT_IN_CHECKERS.some((each) => each.name === checker))
-    if (isShippedWorkload(name) || closing === undefined || hasNoReads || hasOwnChecker) return
+    const { workload } = this.#subject
+    if (isShippedWorkload(workload.name) || !workload.closing || workload.hasNoReads || hasOwnChecker(workload)) return
     this.#wasAnswered = false
     do yield finalReads()
     while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs)
@@ -257,4 +287,8 @@ export class ClosingPhase {
       if ((recovery.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
     }
   }
+}
+
+function hasOwnChecker({ checkers }: Workload): boolean {
+  return checkers.some((checker) => !BUILT_IN_CHECKERS.some(({ name }) => name === checker))
 }

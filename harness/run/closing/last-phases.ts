@@ -13,6 +13,8 @@ export type LastPhaseParts = {
   readonly heal: Generator
   /** The final reads that wait for late replicas. */
   readonly finalReads: Generator
+  /** The same reads for new clients, if they differ. */
+  readonly repeatedReads: Generator | undefined
 }
 
 export function endingOf(parts: LastPhaseParts): Program['phases'] {
@@ -41,7 +43,7 @@ export function epilogueOf(closing: ClosingPhase, finalReads: Generator): Progra
 }
 
 /** `loading` and `reading` pass the run's events on. Each must belong to the last phase that uses its generator. */
-function stagesOf({ closing, load, heal, finalReads }: LastPhaseParts) {
+function stagesOf({ closing, load, heal, finalReads, repeatedReads }: LastPhaseParts) {
   return {
     *heal(): Stages<number> {
       const recoveredNs = yield heal
@@ -49,10 +51,15 @@ function stagesOf({ closing, load, heal, finalReads }: LastPhaseParts) {
       return recoveredNs
     },
     serve: (beganNs: number) => closing.serve(load, () => finalReads, beganNs),
-    read: () => closing.read(finalReads),
+    read: () =>
+      closing.read(
+        () => finalReads,
+        () => repeatedReads ?? finalReads,
+      ),
     loading: (event: GeneratorEvent) => load.update(event),
     reading: (event: GeneratorEvent) => {
       finalReads = finalReads.update(event)
+      repeatedReads = repeatedReads?.update(event)
     },
   }
 }

@@ -49,6 +49,13 @@ export class ReadWatch {
     this.#readings.set(key, reading)
   }
 
+  /** New clients are about to read every key again. What the old ones got, or failed to get, says nothing about them. */
+  beginAgain(demand: number): void {
+    this.doubt ??= this.silence(demand)
+    this.#failures.clear()
+    for (const { answers } of this.#readings.values()) answers.clear()
+  }
+
   /** Returns true if this later read has another answer than all final reads of its key. */
   differs({ key = '', value }: ClientOp): boolean {
     const answers = [...(this.#readings.get(key)?.answers.values() ?? [])]
@@ -58,6 +65,7 @@ export class ReadWatch {
 
   /** Waits for one key at a time, so that a frozen node adds only a few reads a second to the history. */
   *complete({ nodes, demand }: RecoveryWatch['readers'], recoveryNs: number): Stages {
+    if (this.doubt !== undefined) return
     let waitedNs = 0
     for (const reading of this.#readings.values()) {
       const isDone = () => reading.answers.size >= Math.min(demand, nodes.length) && groupsOf(reading).length === 1

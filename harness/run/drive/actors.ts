@@ -103,6 +103,7 @@ export function createActors(
     ...parts,
     isNotReady: () => nemesis.notRecovered !== undefined,
     isCutShort: () => (early.sighting ?? early.cut?.shortage) !== undefined,
+    renewClients: runtime.kind === 'sim' ? undefined : () => conductor.renewClients(),
     isMember,
     hasMovedClocks: () => movesClocks([...nemesis.injected, ...(plans?.faults.injected ?? [])]),
   })

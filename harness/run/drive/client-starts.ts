@@ -15,6 +15,8 @@ export class ClientStarts {
   readonly #openedNs = new Map<number, number>()
   /** The workers that have had an answer from any of their clients. */
   readonly #answered = new Set<number>()
+  /** These workers' clients start without a spare and all at once, which the measurement does not cover. */
+  readonly #renewed = new Set<number>()
   #firstOpenedNs: number | undefined
 
   constructor(log: ConditionLog, nowNs: () => number) {
@@ -22,7 +24,8 @@ export class ClientStarts {
     this.#nowNs = nowNs
   }
 
-  noteOpened(worker: number): void {
+  noteOpened(worker: number, isRenewal = false): void {
+    if (isRenewal) this.#renewed.add(worker)
     this.#firstOpenedNs ??= this.#nowNs()
     this.#openedNs.set(worker, this.#nowNs())
   }
@@ -32,12 +35,15 @@ export class ClientStarts {
     if (openedNs === undefined) return
     const nowNs = this.#nowNs()
     // Workers may run different programs, so each must have answered once before the measurement applies to it.
-    const isMeasured = isProbe(process) ? this.#answered.size > 0 : this.#answered.has(worker)
+    const isMeasured = isProbe(process)
+      ? this.#answered.size > 0
+      : this.#answered.has(worker) && !this.#renewed.has(worker)
     this.#log.noteStarting(process, isMeasured ? Math.min(nowNs, openedNs + (this.#log.clientStartNs ?? 0)) : nowNs)
     if (!isAnswer) return
     if (this.#answered.size === 0)
       this.#log.clientStartNs = Math.round(TOLERANCE * (nowNs - (this.#firstOpenedNs ?? 0)))
     this.#answered.add(worker)
+    this.#renewed.delete(worker)
     this.#openedNs.delete(worker)
   }
 

@@ -2,6 +2,8 @@
  * Opens, calls and closes the clients of a real cluster, for runs and attempts alike. It enforces the deadlines itself,
  * so a client library that never answers or never closes blocks nothing.
  */
+
+import { asRenewal } from '../../command-client/renewal.ts'
 import { type AsyncClient, CLIENT_STARTING, type Completion } from '../../contracts/client.ts'
 import { closeClient } from '../../contracts/close-client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
@@ -14,6 +16,11 @@ import type { ClientStarts } from './client-starts.ts'
 
 /** A client gets this long past its deadline to report the timeout in its own words. */
 const GRACE_MS = 100
+
+/** The first request of a renewed client gets this much longer, because no spare process was started for it. */
+const RENEWAL_GRACE_MS = 20_000
+
+type ClientCall = Call & { readonly isRenewal?: true | undefined }
 
 type ClientOptions = {
   /** If the clients follow the leader, an error does not name the node at which a client began. */
@@ -44,7 +51,7 @@ export class Clients {
    * first. If the call got a client of its own, the promise resolves only after closing it, so that it sends nothing later.
    * It rejects if the client throws, because a client must report the system's failures as completions.
    */
-  async call(call: Call, done: (completion: Completion) => void, signal?: AbortSignal): Promise<void> {
+  async call(call: ClientCall, done: (completion: Completion) => void, signal?: AbortSignal): Promise<void> {
     const client = this.#clientFor(call)
     let completion: Completion | undefined
     try {
@@ -64,17 +71,17 @@ export class Clients {
     await Promise.all(this.#closing)
   }
 
-  #clientFor(call: Call): AsyncClient {
+  #clientFor(call: ClientCall): AsyncClient {
     const { node, session } = call
     if (call.client === ANY_CLIENT) return this.#idle.get(node)?.pop() ?? this.#open(call)
     if (session === undefined) return this.#open(call)
     const held = this.#sessions.get(session.worker)
-    const isKept = this.#options.keepsClients && !isProbe(session.process)
+    const isKept = this.#options.keepsClients && !isProbe(session.process) && !call.isRenewal
     if (held !== undefined && (held.process === session.process || isKept)) return held.client
     // As in Jepsen, an unknown outcome ends a process, and the worker's next process gets a new client.
     if (held !== undefined) void this.#discard(held.client)
-    this.#options.starts?.noteOpened(session.worker)
-    const client = this.#open(call)
+    this.#options.starts?.noteOpened(session.worker, call.isRenewal)
+    const client = call.isRenewal ? asRenewal(() => this.#open(call)) : this.#open(call)
     this.#sessions.set(session.worker, { process: session.process, client })
     return client
   }
@@ -87,11 +94,12 @@ export class Clients {
     }
   }
 
-  async #awaitOutcome(client: AsyncClient, call: Call, signal: AbortSignal | undefined): Promise<Completion> {
+  async #awaitOutcome(client: AsyncClient, call: ClientCall, signal: AbortSignal | undefined): Promise<Completion> {
     const { request, deadlineMs, session } = call
     const late = Promise.withResolvers<'late'>()
     const giveUp = (): void => late.resolve('late')
-    const timer = setTimeout(giveUp, signal?.aborted ? 0 : deadlineMs + (this.#options.graceMs ?? GRACE_MS))
+    const graceMs = call.isRenewal ? RENEWAL_GRACE_MS : (this.#options.graceMs ?? GRACE_MS)
+    const timer = setTimeout(giveUp, signal?.aborted ? 0 : deadlineMs + graceMs)
     signal?.addEventListener('abort', giveUp)
     try {
       const answer = await Promise.race([this.#invoke(client, call), late.promise])

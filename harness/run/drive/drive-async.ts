@@ -153,7 +153,7 @@ class AsyncDriver {
   }
 
   #invoke(command: Command & { type: 'invoke' }): void {
-    const { worker, process, node, values, deadlineMs = this.#drive.deadlineMs } = command
+    const { worker, process, node, values, isRenewal, deadlineMs = this.#drive.deadlineMs } = command
     let isOpen = true
     // An acknowledgement after the deadline must not be taken for one of the worker's next window.
     const acknowledge: MessageWindow['acknowledge'] = (first, results) => {
@@ -161,7 +161,7 @@ class AsyncDriver {
     }
     const request = values === undefined ? command.request : { ...command.request, window: { values, acknowledge } }
     this.#clients
-      .call({ node, request, deadlineMs, session: { worker, process } }, (completion) => {
+      .call({ node, request, deadlineMs, session: { worker, process }, isRenewal }, (completion) => {
         isOpen = false
         this.#dispatch({ type: 'completed', worker, process, completion })
       })

@@ -87,7 +87,10 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
       ]
     const { closing } = live
     const context = { patienceNs: closing.recoveryNs, isolation: factsOfRun(subject).isolation }
-    const ending = endingOf({ workload, closing, load: resumed, heal, finalReads: finalReads(context) })
+    // The start of a client program takes time, so only one new client of each node repeats the reads.
+    const repeatedReads =
+      workload.closing?.repeatsReads && finalReads({ ...context, readers: nodes.length, hasNewClients: true })
+    const ending = endingOf({ workload, closing, load: resumed, heal, finalReads: finalReads(context), repeatedReads })
     return [...ending, ...epilogueOf(closing, finalReads(context))]
   }
   return {

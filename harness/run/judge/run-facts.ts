@@ -11,6 +11,7 @@ import type { Declared } from '../../core/results/declared.ts'
 import { serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { READ_LEFTOVERS } from '../../core/service.ts'
+import { silenceMsOf } from '../../core/silence.ts'
 import { windowsOf } from '../../core/windows.ts'
 import type { Subject } from '../subject.ts'
 
@@ -61,6 +62,8 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(isOwnCode(scenario) && { isOwnCode: true }),
     ...(readsMayBeOld && { readsMayBeOld }),
     ...(readsMayBeOld && missesNodes && { finalReadsMayBeOld: true }),
+    ...silenceOf(declared, scenario, workload),
+    ...(declared.removals && { removals: declared.removals }),
     ...(declared.hasOneLog && { hasOneLog: true }),
     ...(declared.bindingsMayLag === true ? { bindingsMayLag: true } : {}),
     ...(isolation === undefined ? {} : { isolation }),
@@ -79,4 +82,12 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     ...(scenario.maxOutageMs !== undefined && { maxOutageMs: scenario.maxOutageMs }),
     ...(notRecovered !== undefined && { isNotRecovered: true }),
   }
+}
+
+/** `eventually` has rules of its own. A shipped system shows its writes once its replicas have caught up, so it needs no stated bound. */
+function silenceOf({ defaults }: Declared, scenario: Scenario, workload: Workload): Pick<RunFacts, 'silenceMs'> {
+  if (workload.options?.['quiet'] === undefined || workload.checkers.includes(EVENTUALLY)) return {}
+  const silenceMs = silenceMsOf({ ...defaults, ...scenario.settings })
+  const mayBeLate = scenario.settings['check'] === 'durability' || workload.model === undefined
+  return silenceMs === Infinity && (isShipped(scenario.system) || !mayBeLate) ? {} : { silenceMs }
 }

@@ -46,6 +46,7 @@ export const compactedLog: Workload = {
     }),
   finalGenerator: finalTables,
   closing: {
+    keepsClients: true,
     writeTo: (key, number) => ({ f: PUT, key, value: [number, number] }),
     repeatsReads: true,
     elects: { f: TAKE_LEAD, key: LOG, value: null },

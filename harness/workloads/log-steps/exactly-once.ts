@@ -72,7 +72,7 @@ export const exactlyOnce: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading([...INPUTS, OUTPUT], context),
-  closing: { progress: () => pollingProgress(true) },
+  closing: { keepsClients: true, progress: () => pollingProgress(true) },
   checkers: ['log', 'stats'],
 }
 

@@ -50,7 +50,7 @@ export const logTransactions: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading(LOGS, context),
-  closing: { progress: ({ consumers }) => pollingProgress(consumers === 'subscribe') },
+  closing: { keepsClients: true, progress: ({ consumers }) => pollingProgress(consumers === 'subscribe') },
   checkers: ['log', 'stats'],
 }
 

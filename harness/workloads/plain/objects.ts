@@ -60,6 +60,14 @@ const CHECK: OptionTable = {
     default: 'linearizability',
     omitsDefault: true,
   },
+  quiet: {
+    summary:
+      'the longest time until reads show an acknowledged write, such as 40s; the final reads wait that long for a missing one',
+    values: ['auto'],
+    default: 'auto',
+    takesDuration: true,
+    omitsDefault: true,
+  },
 }
 
 type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema' | 'options'> &

@@ -55,7 +55,7 @@ export const topology: Workload = {
       observe,
     }),
   finalGenerator: finalObjects,
-  closing: {},
+  closing: { keepsClients: true },
   checkers: ['topology', 'stats'],
 }
 

@@ -74,7 +74,9 @@ function noted(plan: Plan, seen: Seen, { f, type, worker, value }: GeneratorEven
   if (isProbe(plan, worker)) return seen
   if (type === 'invoke') return { ...seen, position, starts: { ...seen.starts, [worker]: position } }
   const start = seen.starts[worker] ?? position
-  const statements = (value as Statements).filter(([kind]) => kind !== 'r' || start > seen.healedAt)
+  const statements = (value as Statements).filter(
+    ([kind]) => kind !== 'r' || (start > seen.healedAt && !plan.hasNewClients),
+  )
   if (statements.length === 0) return seen
   const transaction = { node: nodeOf(plan, worker), start, end: position, outcome: type, statements }
   return { ...seen, position, past: { transaction, before: seen.past } }

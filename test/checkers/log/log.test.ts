@@ -143,3 +143,26 @@ it('the log checker counts sends, acknowledgements, polls and records in its sta
     unread: 0,
   })
 })
+
+describe('under a retention', () => {
+  const within = (afterMs) => ({ ...RUN, removals: { retention: { setting: 'topic.retention.ms=100', afterMs } } })
+  const WITHOUT_FIRST = `${SENT}\nfinal\n1 poll 0-3 _ 2 3`
+
+  it('a log without its beginning is undecided, and the reason names the setting', () => {
+    expect(check(WITHOUT_FIRST, within(100))).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringContaining('topic.retention.ms=100 allows the broker to delete them'),
+      totals: { lost: 0, unread: 1 },
+    })
+  })
+
+  it('a record is lost if the run was shorter than the retention, or an older record is still there', () => {
+    expect(check(WITHOUT_FIRST, within(60_000)).verdict).toBe('invalid')
+    expect(check(`${SENT}\nfinal\n1 poll 0-3 1 _ 3`, within(100)).verdict).toBe('invalid')
+  })
+
+  it('other anomalies stay', () => {
+    const { anomalies } = check(`${SENT}\nfinal\n1 poll 0-4 _ 2 3 3`, within(100))
+    expect(anomalies.map(({ name }) => name)).toEqual(['duplicate'])
+  })
+})

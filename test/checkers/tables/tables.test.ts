@@ -28,7 +28,7 @@ function read(replica, records, has, more) {
   return { f: 'read-table', returns: { replica, next: records.length, end: records.length, records: 1, rows, ...more } }
 }
 
-function judged(records, reads) {
+function judged(records, reads, run = {}) {
   const puts = records.map(({ key, value, type, offset }) => ({
     f: 'put',
     value: [key, value],
@@ -37,7 +37,7 @@ function judged(records, reads) {
     ...(type === 'ok' && { returns: [offset, [key, value]] }),
   }))
   const history = historyOf([...puts, 'final', ...reads])
-  const result = tables.check(history)
+  const result = tables.check(history, run)
   return {
     ...result,
     names: result.anomalies.map(({ name }) => name),
@@ -123,5 +123,26 @@ describe('a replica that stops before the end', () => {
   ])('%s', (_, reads, names) => {
     const result = judged(records, reads)
     expect(result).toMatchObject({ names, rechecked: names, verdict: names.length > 0 ? 'invalid' : 'unknown' })
+  })
+})
+
+describe('a key that lacks its last value', () => {
+  const [value, tombstone] = [false, true].map((deletes) => ({ key: 1, type: 'ok', deletes }))
+  const verdictAfter = (first, run) => {
+    const records = recordsOf([first, value])
+    return judged(records, twice(read('n1', records, ({ key }) => key === 0)), run)
+  }
+  const resending = { removals: { resends: true } }
+
+  it('is undecided if the producer may have sent an earlier tombstone twice', () => {
+    const doubts = [
+      { code: 'loss-undecided', sentence: expect.stringContaining('key 1 lacks its acknowledged value 3') },
+    ]
+    expect(verdictAfter(tombstone, resending)).toMatchObject({ verdict: 'unknown', doubts, totals: { lost: 0 } })
+  })
+
+  it('is lost if the key had no tombstone, or the producer sends nothing twice', () => {
+    expect(verdictAfter(value, resending).names).toEqual(['lost-write'])
+    expect(verdictAfter(tombstone, {}).names).toEqual(['lost-write'])
   })
 })
