@@ -13,6 +13,7 @@ export const EXPECTED = {
   timeout: 'of a timeout',
   shutdown: 'of a shutdown',
   killed: 'of a process that a fault killed',
+  exit: 'of an exit that a fault explains',
   handled: 'of an exception that the server handled',
   'beyond-promises': 'after a fault beyond the promises on the same node',
   ignored: 'that a pattern ignores',

@@ -23,7 +23,7 @@ const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
   [
     'timeout',
     [
-      /timed[ _]?out|\belapsed\(|deadline[ _]?(has )?(exceeded|elapsed)|(i\/o|read|write|connect(ion)?|request) timeout/,
+      /timed[ _]?out|\belapsed\(|deadline[ _]?(has )?(exceeded|elapsed)|exceeded \w+ deadline|(i\/o|read|write|connect(ion)?|request) timeout/,
       /timeout(exception|error|expired)|(^|: )(\w+_)?timeout($|:|_waiting| (while|waiting|after|exceeded|expired))/,
     ],
   ],
@@ -33,6 +33,7 @@ const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
       /\be(conn(refused|reset|aborted)|pipe|notconn|host(unreach|down)|net(unreach|down)|notfound|ai_again)\b/,
       /connection[ _]?(was |is )?(refused|reset|closed|lost|loss|aborted|terminated)|(lost|closed)( network)? connection/,
       /broken ?pipe|no route to host|is unreachable|no such host|socket (hang up|(is )?closed)|(server|peer|was|is|got) ?disconnected/,
+      /connection ?(failed|problems)|terminating connection|is not responding|max retries exceeded|\.unavailable: /,
       /(^|: )on a socket|endpoint is not connected|(asynchronousclose|unresolvedaddress)exception/,
       /connection to .{1,100} failed|closed the connection|incompleteread|maxretriesperrequest/,
       /(socket|disconnect|connect(ion)?|network|unknownhost|closedchannel|endofstream|cancelledkey)(exception|error)/,

@@ -57,8 +57,7 @@ export const FINDINGS = {
     isFinding: true,
   },
   crash: {
-    meaning:
-      'A server logged a crash in a run with --fail-on-crash, or a line that your definition or compose file fails on.',
+    meaning: 'A server logged a crash that no fault explains, or a line that your definition or compose file fails on.',
     remedy: "Read the crash's report in the server's log. To accept one crash, list its name under `known`.",
     isFinding: true,
   },

@@ -2,16 +2,21 @@
 import type { PortStep } from '../../contracts/ports.ts'
 import type { ErrorKind } from '../../core/crashes/expected.ts'
 import { type FaultPhaseValue, isClientOp, type Op } from '../../core/history/op.ts'
-import { AFTERMATH_NS } from '../../core/results/exits.ts'
+import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
 
 /** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
-type Cause = 'lost-peer' | 'io' | 'killed' | 'damage'
+type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
 
 /** A cause without nodes acts on all. Its times are ns of the history until `settle` turns them into ms of the wall clock. */
 type Span = { readonly cause: Cause; readonly nodes?: readonly string[]; readonly from: number; to: number }
 
 /** A server is away from its exit until its next start. */
-export type Absence = { readonly exitNs: number; readonly nextStartNs?: number }
+export type Absence = {
+  readonly exitNs: number
+  readonly nextStartNs?: number
+  readonly node: string
+  readonly cause: Excuse | 'kill' | undefined
+}
 
 /** A server notices a signal, or a client that has hung up, within this time even on a loaded machine. */
 const PROMPTLY_NS = 5e9
@@ -39,9 +44,8 @@ export class CrashCauses {
     const isCommand = step.do === 'run'
     if (isCommand || step.port === 'shutdown' || /^(kill|power)/.test(step.do)) add('killed', PROMPTLY_NS)
     if (isCommand) add('io', AFTERMATH_NS)
-    // A disk fails while its power goes. A file that is missing afterwards is the server's mistake.
-    if (step.do === 'power') add('io', 0)
-    if (/^(flip|truncate|wipe|restore)$/.test(step.do) && 'nodes' in step) add('io', Infinity)
+    // A power loss is not among these, because a file that is missing after it is the server's mistake.
+    if (step.port === 'data' ? step.do !== 'backup' : /^(flip|truncate)$/.test(step.do)) add('io', Infinity)
     if (step.port !== 'disk' || !('fault' in step)) return
     if (step.do === 'reset') this.#end(`disk ${step.fault}`, doneNs)
     if (/^(fail|fill)/.test(step.do)) this.#inForce.set(`disk ${step.fault}`, add('io', Infinity))
@@ -74,8 +78,11 @@ export class CrashCauses {
   settle(zeroMs: number, absences: readonly Absence[]): void {
     if (Number.isNaN(zeroMs)) return
     for (const id of this.#inForce.keys()) this.#end(id, this.#lastNs)
-    for (const { exitNs, nextStartNs = this.#lastNs } of absences)
+    for (const { node, cause, exitNs, nextStartNs = this.#lastNs } of absences) {
       this.#add({ cause: 'lost-peer', from: exitNs, to: nextStartNs + AFTERMATH_NS })
+      if (cause === 'partition' || cause === 'clock')
+        this.#add({ cause: 'exit', nodes: [node], from: exitNs - PROMPTLY_NS, to: exitNs + STAMP_DELAY_NS })
+    }
     const onClock = (timeNs: number): number => zeroMs + timeNs / 1e6
     for (const span of this.#spans) this.#settled.push({ ...span, from: onClock(span.from), to: onClock(span.to) })
     const startedMs = onClock((this.#firstServedNs ?? 0) + STAMP_DELAY_NS)
@@ -98,10 +105,13 @@ export class CrashCauses {
     return isAtStop || this.#has(kind === 'killed' ? kind : 'lost-peer', node, fromMs, toMs)
   }
 
-  /** Returns true if the line is known to follow a fault beyond the promises on this very node. */
-  followsDamage(node: string, stamp: string): boolean {
+  /**
+   * Returns true if the line is known to follow a fault beyond the promises on this very node, or to come just before an exit with
+   * which the server may answer a partition or a wrong clock.
+   */
+  isNear(cause: 'damage' | 'exit', node: string, stamp: string): boolean {
     const times = timesOf(stamp)
-    return times !== undefined && this.#has('damage', node, ...times)
+    return times !== undefined && this.#has(cause, node, ...times)
   }
 
   #has(wanted: Cause, node: string, fromMs: number, toMs: number): boolean {

@@ -42,8 +42,7 @@ export class CrashWatch {
    */
   read(folder: string, zeroAt: string | undefined, whyUnsaved?: string, exits: readonly Absence[] = []): CrashFindings {
     const { scenario, system } = this.#subject
-    // Servers outside containers have no logs that ordeal could read.
-    const failsOnCrash = scenario.failsOnCrash ?? scenario.attached?.servers === undefined
+    const failsOnCrash = scenario.failsOnCrash !== false
     const tally = new CrashTally()
     const zeroMs = Date.parse(zeroAt ?? '')
     this.causes.settle(zeroMs, exits)
@@ -62,7 +61,10 @@ export class CrashWatch {
         this.#readLog(log, { node, zeroMs, fail, ignore }, tally)
       } catch (error) {
         if (!(error instanceof Error && 'syscall' in error)) throw error
-        if (isNeeded) unread.add(whyUnsaved ?? messageOf(error))
+        // Some nodes have no log at all, such as those of --servers. That is a gap only if the user has asked for their logs.
+        const hasNone = 'code' in error && error.code === 'ENOENT'
+        const isAsked = scenario.failsOnCrash === true || fail.size > 0
+        if (hasNone ? isAsked : isNeeded) unread.add(whyUnsaved ?? messageOf(error))
       }
     }
     const crashes = tally.result()
@@ -116,11 +118,13 @@ export class CrashWatch {
     this.#linesRead.set(node, last)
   }
 
-  #excuseOf({ reason = '', isHandled, first }: FoundReport, node: string): ExpectedKind | undefined {
-    const kind = expectedKind(reason)
+  #excuseOf({ reason, isHandled, first }: FoundReport, node: string): ExpectedKind | undefined {
+    const kind = expectedKind(reason ?? '')
     if (kind !== undefined && this.causes.explains(kind, node, first.stamp)) return kind
     if (isHandled) return 'handled'
-    return this.causes.followsDamage(node, first.stamp) ? 'beyond-promises' : undefined
+    // A server that exits on purpose says why, often in a fatal line. A programming error has no such reason.
+    if (reason !== undefined && this.causes.isNear('exit', node, first.stamp)) return 'exit'
+    return this.causes.isNear('damage', node, first.stamp) ? 'beyond-promises' : undefined
   }
 }
 

@@ -76,6 +76,10 @@ describe('while a peer is missing', () => {
   it.each([
     [inJvm('java.io.IOException: the frame is cut short', 'store.network.Selector.poll'), 'connection'],
     [inJvm('java.io.EOFException', 'store.Follower.run'), 'connection'],
+    [
+      'Traceback (most recent call last):\n  File "ha.py", line 4, in run\netcd.EtcdConnectionFailed: none is left\n',
+      'connection',
+    ],
     [inNode('connect ENOENT /run/store.sock'), 'connection'],
     [inJvm('java.io.IOException: the checksum is wrong', 'store.Follower.run'), 'crash'],
     [inJvm('java.io.EOFException', 'store.SegmentReader.next'), 'crash'],
@@ -92,3 +96,18 @@ it.each([
   ['a wipe explains no crash of another node', MISTAKE, [fault('wipe', ['n2'], 10, 11)], 'crash'],
   ['a disk fault explains no programming error', MISTAKE, failingDisk('n1'), 'crash'],
 ])('%s', (_, text, actions, outcome) => expect(judged(text, 20, actions)).toBe(outcome))
+
+it.each([
+  ['FATAL the lease is gone\n', 'partition', 0],
+  ['FATAL the lease is gone\n', undefined, 1],
+  [MISTAKE, 'partition', 1],
+])('the last words %j before an exit with the cause %s make %i crashes', (text, cause, length) => {
+  const exits = [{ node: 'n1', exitNs: 21e9, cause }]
+  const { crashes } = new CrashWatch({ scenario: {} }, ['n1']).read(
+    saveLogs({ n1: at(20, text) }),
+    ZERO_AT,
+    undefined,
+    exits,
+  )
+  expect(crashes.found).toHaveLength(length)
+})

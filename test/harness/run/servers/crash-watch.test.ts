@@ -70,10 +70,9 @@ describe('a crash in the logs', () => {
     expect([crashes.found.length, crashes.expected?.['beyond-promises'] ?? 0]).toEqual([count, 1 - count])
   })
 
-  it('may hide in a log that cannot be read, so the run does not pass if it should fail on one', () => {
+  it('may hide in a log that a node lacks, so the run does not pass if the user has asked for that log', () => {
     const doubtsUnder = (scenario) => new CrashWatch({ scenario }, ['n1']).read(saveLogs({}), ZERO_AT).doubts
-    expect([doubtsUnder(LENIENT), doubtsUnder({})]).toMatchObject([[], [{ code: 'missing-evidence' }]])
-    expect(doubtsUnder({ attached: { servers: ['localhost:1'] } })).toEqual([])
+    expect([doubtsUnder({}), doubtsUnder({ failsOnCrash: true })]).toMatchObject([[], [{ code: 'missing-evidence' }]])
   })
 
   it('may hide in a log that was saved only in part', () => {
