@@ -108,8 +108,10 @@ export class StrandedWork {
 
   /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
   #awaitedIn({ ledger, rate }: Feed): readonly SentInput[] {
+    // While inputs flow, some are always under way, so only those that have met a fault are awaited.
     const lastMs = this.#calmMs.from + AFTERMATH_NS / 1e6
-    const isOfFault = ({ sentMs, missingSince }: SentInput) => missingSince !== undefined || sentMs <= lastMs
+    const isOfFault = ({ sentMs, missingSince }: SentInput) =>
+      missingSince !== undefined || sentMs <= lastMs || rate === 0
     const mayCome = (input: SentInput) =>
       input.passedMs === undefined ? rate > 0 : this.#isHeld(input) || this.#mayBeInOutbox(input)
     return [...ledger.missing].filter((input) => isOfFault(input) && mayCome(input))

@@ -18,7 +18,7 @@ export function aimedPlan(setting: AimSetting, seed: number, timeMs: number): Fa
   // Each chain of faults and the pause after it take more than twice `paceMs`, so this many chains fill the run.
   for (let i = 0; i < Math.min(CHAINS_MAX, timeMs / (2 * paceMs)); i++) {
     const restNs = (i === 0 ? 1 : 2) * paceMs * 1e6
-    steps.push({ action: { do: 'wait', ns: restNs } })
+    steps.push({ action: { do: 'wait', ns: restNs }, awaitsRecovery: true })
     steps.push(...stepsOfChain(drawChain(random.pick(causes), setting, random), momentOf))
   }
   return { name: AIMED, isAimed: true, body: [{ times: 'forever', action: { do: 'steps', bodies: [steps] } }] }

@@ -51,6 +51,8 @@ export type Stage = {
   isOver(): boolean
   /** Returns true until the time at which the main phase is planned to end. */
   isEarly(): boolean
+  /** Returns true while a fault whose time ordeal chooses must wait for the system to recover. */
+  readonly holdsBack?: ((nowNs: number) => boolean) | undefined
   readonly isRehearsal: boolean
 }
 

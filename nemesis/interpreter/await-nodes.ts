@@ -42,6 +42,11 @@ export function* awaitNodes(stage: Stage, action: NodeAction, due: Due): Task<re
   return nodes
 }
 
+/** Waits while the next fault could cure something that has not recovered yet. */
+export function* awaitRecovery({ host, bell, isOver, holdsBack }: Stage): Task {
+  while (!isOver() && holdsBack?.(host.nowNs())) yield* bell.until(isOver, host.nowNs() + POLL_NS)
+}
+
 function* whyBehind(node: string, goal: Goal): Task<string | undefined> {
   const { failure, isInSync, statuses } = yield { ask: 'sync', node }
   if (failure !== undefined || isInSync === true) return failure

@@ -20,7 +20,7 @@ import { actionText, fileAndLine, triggerText } from '../../harness/core/plan/te
 import { overdueOf } from '../../harness/core/results/overdue-steps.ts'
 import type { Task } from '../tasks/ask.ts'
 import { choose, contextOf, type Due, heal, holdFaults, type Stage } from './actions.ts'
-import { awaitNodes } from './await-nodes.ts'
+import { awaitNodes, awaitRecovery } from './await-nodes.ts'
 import { Branches, type Done } from './branches.ts'
 import { elect } from './elect.ts'
 import { notingLostMajority } from './majority.ts'
@@ -281,6 +281,7 @@ export class Interpreter {
     yield* stage.bell.until(stage.isOver, dueNs + (action.do === 'wait' ? action.ns : 0))
     switch (action.do) {
       case 'wait':
+        if (step.awaitsRecovery) yield* awaitRecovery(stage)
         if (step.atNs !== undefined && !stage.isOver())
           this.#stage.log.checkTime(scope.originOf(step), 'the step', stage.host.nowNs() - action.ns, dueNs)
         return this.#finish(due, step.when === undefined ? [] : (scope.get(IT) ?? []))

@@ -10,6 +10,7 @@ import { standInsOf } from '../../harness/core/roles.ts'
 import { type LinkTraffic, linksOf, packetsBetween } from '../../harness/core/traffic.ts'
 import type { Task } from '../tasks/ask.ts'
 import type { Stage } from './actions.ts'
+import { awaitRecovery } from './await-nodes.ts'
 import type { Interpreter } from './interpreter.ts'
 import type { Scope } from './scope.ts'
 import { type StepLog, seconds } from './step-log.ts'
@@ -39,7 +40,6 @@ export type PointSearchParts = {
   readonly scope: Scope
   readonly services: readonly ServiceNode[]
   readonly work: WorkWatch
-  readonly holdsBack?: ((nowNs: number) => boolean) | undefined
   readonly stallNs: number | undefined
 }
 
@@ -106,8 +106,8 @@ export class PointSearch {
     const { host, isOver } = this.#parts.stage
     const stepFailed = `a step of point ${point.number} failed`
     // This kill could free what the last one has stranded.
-    if (!(yield* this.#poll(() => this.#parts.holdsBack?.(host.nowNs()) !== true, Infinity)))
-      return this.#giveUp(RUN_ENDED, point)
+    yield* awaitRecovery(this.#parts.stage)
+    if (isOver()) return this.#giveUp(RUN_ENDED, point)
     Object.assign(point, { outcome: 'not-reached', why: RUN_ENDED })
     if (!(yield* this.#crash(point, stallNs))) return this.#giveUp(stepFailed, point)
     // Heal the network first, so that the killed process does not restart with its link still blocked.

@@ -49,8 +49,7 @@ export type PlanSetting = {
   /** The instances of the user's service, and what carries out `--nemesis service-steps`, which a dry run lacks. */
   readonly instances?: readonly string[]
   readonly serviceSteps?: ServiceSteps | undefined
-  /** Returns true while a fault whose time ordeal chooses must wait for the system to recover. */
-  readonly holdsBack?: ((nowNs: number) => boolean) | undefined
+  readonly holdsBack?: Stage['holdsBack']
   /** How long each crash point stalls its link, if the user chose a time. */
   readonly stallNs?: number | undefined
   /** Returns true once the run is known to be invalid. `--nemesis log-points` then tries no further line. */
@@ -108,6 +107,7 @@ export class PlanRunner implements PlansBeside {
       writes: new WriteWatch(setting.steering),
       family,
       isOver,
+      holdsBack: setting.holdsBack,
       isRehearsal: rehearsed !== undefined,
       isEarly: () => host.nowNs() < this.endNs,
     }
@@ -203,7 +203,6 @@ export class PlanRunner implements PlansBeside {
       scope,
       services: application.services,
       work,
-      holdsBack: this.#setting.holdsBack,
       stallNs: this.#setting.stallNs,
     })
     return this.#search.run(plan.crashPoints)

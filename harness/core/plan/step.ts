@@ -151,6 +151,8 @@ export type PlanStep = {
   readonly everyNs?: number
   /** The name under which later steps find the nodes of this step, and heal its fault. */
   readonly as?: string
+  /** A `wait` of ordeal's own plan goes on until the system has recovered, or its time for that is over. */
+  readonly awaitsRecovery?: true
   /** The next step does not wait for this one. */
   readonly isBackground?: true
   /** How late the step may begin before the run's verdict becomes unknown. */

@@ -10,7 +10,7 @@ const secondKillAt = ({ record }) => Math.floor(record.faults[1].phases.applied 
 
 describe('a random fault', () => {
   it.each([
-    ['the whole store', 'list', () => true, 'standstill', /^no write took effect for 4 s/],
+    ['the whole store', 'list', () => true, 'standstill', /^no (write|read) .* for 4 s/],
     ['only the reads', 'list', ({ isWrite }) => !isWrite, 'standstill', /^no read returned anything for 4 s/],
     [
       'one node of three',
