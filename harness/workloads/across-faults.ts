@@ -5,6 +5,7 @@
  * - Every second key in use is retired, so that no write can ever hide what became of its last one.
  * - The other keys stay, because some bugs need changes on both sides of a fault. Each is only read until a read has succeeded.
  * - All retired keys are read once more, the newest first. A bad snapshot shows only on old keys, and only once its node leads.
+ * - These extra reads begin only once a write has ended. A leader that is cut off may take writes for just a moment, and must get some.
  *
  * After the last heal all keys are retired, so that the closing phase overwrites nothing.
  */
@@ -15,6 +16,8 @@ import { keyName } from './numbered-keys.ts'
 
 /** After a fault, one in this many operations reads a key that is no longer written, until all such keys have been read. */
 const OPERATIONS_PER_REREAD = 4
+/** A write that would hit an unread key is drawn again at most this often. */
+const REDRAWS_MAX = 10
 
 type Slot = { readonly number: number; readonly operations: number; readonly given: readonly number[] }
 
@@ -25,6 +28,7 @@ type State<Inner> = {
   readonly inner: Inner
   /** The number of starts and ends of faults so far. The other fields describe the time since the last one. */
   readonly changes: number
+  readonly hasWriteEnded: boolean
   /** The keys that stayed in use when a fault last began or ended, and have not been read since. */
   readonly unread: readonly string[]
   /** Keys that are no longer written are re-read, newest first. This is the number of the next one, or -1 when done. */
@@ -53,25 +57,32 @@ export function sourceAcrossFaults<Inner extends Keys>(
   if (faultChanges === undefined || !canRead) return source({ ...definition, observe })
   return source<State<Inner>>({
     random: definition.random,
-    state: { inner: definition.state, changes: 0, unread: [], next: -1, again: [], readers: [] },
+    state: { inner: definition.state, changes: 0, hasWriteEnded: true, unread: [], next: -1, again: [], readers: [] },
     draw(before, random, worker) {
       const changes = faultChanges()
       const state = changes === before.changes ? before : afterChange(before.inner, changes)
-      const { inner, unread, next, again } = state
+      const { inner, hasWriteEnded, unread, next, again } = state
       const reading = (key: string, change?: Partial<State<Inner>>): { request: Request; state: State<Inner> } => ({
         request: { f: 'read', value: null, key },
         state: { ...state, ...change, readers: [...state.readers, worker] },
       })
-      if ((next >= 0 || again.length > 0) && random.integer(1, OPERATIONS_PER_REREAD) === 1)
+      if (hasWriteEnded && (next >= 0 || again.length > 0) && random.integer(1, OPERATIONS_PER_REREAD) === 1)
         return again[0] === undefined
           ? reading(keyName(next), { next: retiredBelow(next, inner) })
           : reading(again[0], { again: again.slice(1) })
-      const { request, state: after } = definition.draw(inner, random, worker)
+      let drawn = definition.draw(inner, random, worker)
+      const isFreeWrite = ({ f, key = '' }: Request) => f !== 'read' && !unread.includes(key)
+      const mustWrite = !hasWriteEnded && drawn.request.f !== 'read'
+      for (let i = 0; mustWrite && !isFreeWrite(drawn.request) && i < REDRAWS_MAX; i++)
+        drawn = definition.draw(inner, random, worker)
+      const { request, state: after } = drawn
       const { key = '' } = request
       return unread.includes(key) ? reading(key) : { request, state: { ...state, inner: after } }
     },
-    observe(state, event) {
-      const { type, worker, key = '' } = event
+    observe(before, event) {
+      const { type, f, worker, key = '' } = event
+      const endsWrite = type !== 'invoke' && f !== 'read' && key !== ''
+      const state = endsWrite && !before.hasWriteEnded ? { ...before, hasWriteEnded: true } : before
       if (type === 'invoke' || !state.readers.includes(worker)) return { ...state, inner: observe(state.inner, event) }
       const isInUse = state.inner.slots.some(({ number }) => keyName(number) === key)
       return {
@@ -103,7 +114,7 @@ function afterChange<Inner extends Keys>(before: Inner, changes: number): State<
   const inner = withFreshKeys(before, (slot, place) => place % 2 === 0 && slot.operations > 0)
   const { slots, nextKey } = inner
   const unread = slots.flatMap(({ number, operations }) => (operations > 0 ? keyName(number) : []))
-  return { inner, changes, unread, next: retiredBelow(nextKey, inner), again: [], readers: [] }
+  return { inner, changes, hasWriteEnded: false, unread, next: retiredBelow(nextKey, inner), again: [], readers: [] }
 }
 
 function retiredBelow(limit: number, { slots }: Keys): number {

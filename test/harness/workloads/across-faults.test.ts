@@ -3,15 +3,16 @@ import { Random } from '../../../harness/core/random.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 
 /** Runs a workload before, during and after a fault under which every operation fails. */
-function outage(name) {
+function outage(name, outcomes = ['ok', 'fail', 'ok']) {
   let changes = 0
   const context = { random: Random.stream(1, name), concurrency: 12, faultChanges: () => changes }
   let generator = workloadNamed(name).generator(context)
-  return ['ok', 'fail', 'ok'].map((type, stretch) => {
+  return outcomes.map((type, stretch) => {
     changes = stretch
     return Array.from({ length: 1_500 }, () => {
       const { op, next } = generator.next({ timeNs: 0, free: [0], workers: [0] })
-      generator = next.update({ ...op, type: 'invoke' }).update({ ...op, type })
+      generator = next.update({ ...op, type: 'invoke' })
+      if (type !== undefined) generator = generator.update({ ...op, type })
       return op
     })
   })
@@ -19,7 +20,7 @@ function outage(name) {
 
 const written = (ops) => new Set(ops.flatMap(({ f, key }) => (f === 'read' ? [] : key)))
 
-describe.each(['register', 'plain-register', 'counter', 'plain-set', 'list'])('%s on a real cluster', (name) => {
+describe.each(['register', 'plain-register', 'counter', 'plain-set', 'list'])('%s across faults', (name) => {
   const [before, during, after] = outage(name)
 
   it('soon reads every key from before a fault, before it writes that key again', () => {
@@ -31,12 +32,18 @@ describe.each(['register', 'plain-register', 'counter', 'plain-set', 'list'])('%
     expect(written(before).intersection(written(after)).size).toBe(3)
   })
 
+  it('keeps its share of writes right after a fault, until one of them has ended', () => {
+    const [, unanswered] = outage(name, ['ok', undefined])
+    const writes = (ops) => ops.filter(({ f }) => f !== 'read').length
+    expect(writes(unanswered)).toBeGreaterThan(0.7 * writes(before))
+  })
+
   it('tries to write during an outage, but uses up no keys', () => {
     expect(written(during).size).toBe(3)
   })
 })
 
-describe('a queue on a real cluster', () => {
+describe('a queue across faults', () => {
   it('outlives an outage, and is never asked to read', () => {
     const [, during, after] = outage('plain-queue')
     expect(written(during).size).toBe(6)
