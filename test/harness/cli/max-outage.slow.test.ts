@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { isProbe } from '../../../harness/core/probes.ts'
 import { run } from '../../../harness/run-from-code.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { verdictsAround } from '../../support/known-outage.ts'
@@ -74,10 +75,10 @@ describe('--max-outage', () => {
     expect(await verdictsAround(seed, temporaryFolder())).toEqual(['invalid', 'valid'])
   })
 
-  it('stores a run with probes if all clients are blocked, names the new leader, and repeats that run', async () => {
+  it('sends probes when all clients are blocked, names the new leader, and repeats that run', async () => {
     const nemesis = [{ at: '3s', pause: 'leader', for: '12s' }]
     const ended = await deaf({ settings: { elections: 'slow' }, nemesis, deadline: '10s', maxOutage: '2s' })
-    expect(ended.record.scenario.probes).toBe(true)
+    expect([...ended.history.ops()].some(({ process }) => isProbe(process))).toBe(true)
     expect(terminal(ended)).toMatch(/INVALID An outage.*seen as the new leader/)
     expect((await ordealHere(['check', ended.directory])).exitCode).toBe(1)
     const out = temporaryFolder()

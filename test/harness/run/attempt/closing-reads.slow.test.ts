@@ -15,10 +15,9 @@ describe('the closing reads', () => {
     expect([{}, { weakReads: true }].map(staleIn)).toEqual([{ count: 0, isExact: true }, undefined])
   })
 
-  it('stay out of a simulated history whose result they do not change', () => {
+  it('are part of a simulated history, whatever its result', () => {
     for (const bug of ['none', 'new-leader-drops-uncommitted']) {
-      const { evidence, longerHistory } = finished(FORM, { set: [`bug=${bug}`] })
-      expect([evidence.history, longerHistory].map(finalPhases)).toEqual([1, 2])
+      expect(finalPhases(finished(FORM, { set: [`bug=${bug}`] }).evidence.history)).toBe(2)
     }
   })
 

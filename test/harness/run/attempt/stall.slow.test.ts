@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto'
 import { describe, expect, it, vi } from 'vitest'
 import { isMissExcused, isRetried } from '../../../../harness/core/results/script-record.ts'
 import { prepareAgain, prepareAttempts, replayOf } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
@@ -252,15 +251,6 @@ describe('a connected majority that commits no write', () => {
     expect(formsTable([{ ...formOf(tries[1].record.plan, [tries]), summary: 'a form' }], false)).toContain(
       'n1 and n3 did not serve',
     )
-  })
-
-  it('keeps the history of release 0.5.0 if the probes do not change the result', () => {
-    const [form] = prepareAttempts(
-      [`${SURVIVES}:after-snapshot`],
-      { system: 'raft-kv', set: ['bug=session-reused-after-restart'] },
-      1,
-    )
-    expect(hash('sha256', JSON.stringify([...simulateTry(form).evidence.history.ops()]))).toMatch(/^e29560367a55fc6b/)
   })
 
   it('gets the time that the user gives, also in a replay', () => {

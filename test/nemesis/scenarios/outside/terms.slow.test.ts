@@ -26,9 +26,8 @@ it('a term that falls fails a form whose facts held, names no cause, and is on t
   )
 })
 
-describe('the rounds that the forms on votes play on real nodes', () => {
-  const scriptOf = (kind) => (context) =>
-    raceVotes(new Store({ ...context, cluster: { ...context.cluster, isSimulated: false } }), kind)
+describe('the rounds that the forms on votes play', () => {
+  const scriptOf = (kind) => (context) => raceVotes(new Store(context), kind)
   const race = (bug, disguise?, kind = 'double') =>
     attempt('committed-write-not-overwritten:double-vote', {
       scenario: { script: scriptOf(kind) },
