@@ -19,6 +19,7 @@ import type { Feed } from './feed.ts'
 import type { Gate } from './gate.ts'
 import { idsIn } from './ids.ts'
 import { type AppProgram, type Instance, type InstanceParts, prepareInstance } from './instance.ts'
+import { OwnExits } from './own-exits.ts'
 import { pointsOf } from './points.ts'
 import { portsWithInstances } from './ports.ts'
 import { noteProgramSecrets } from './program-secrets.ts'
@@ -58,6 +59,7 @@ export class App {
     namedBy: (message) => this.feeds[0]?.inputs.inputsIn?.(message) ?? idsIn(message, this.#isInput),
   })
   readonly stranded: StrandedWork = new StrandedWork(this)
+  readonly ownExits: OwnExits = new OwnExits()
   /** It aborts when the application is stopped, and with it every wait. */
   readonly signal: AbortSignal
   /** `stop` undoes what this list has. */
@@ -227,6 +229,10 @@ export class App {
       follow: () => this.traffic?.follow() ?? UNREAD,
       isInput: this.#isInput,
       trails: this.trails,
+      // Until an input has had a result, instances may still race to set things up.
+      onExitAtWork: (instance, ending) => {
+        if (this.handled > 0 && !this.signal.aborted) this.ownExits.noteExit(instance, ending)
+      },
       made: this.made,
       signal: this.signal,
     }

@@ -52,6 +52,7 @@ export function conclusionOf(tested: Tested, history: History): ReturnType<Obser
       ? [
           ...setupDoubts(service),
           ...steps.doubts,
+          ...service.app.ownExits.doubts,
           ...service.app.stranded.doubts(app.steps),
           ...halfDoubts(feed.ledger, load.afterId, load.leftovers),
         ]

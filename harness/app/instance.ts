@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { FollowedInstance } from '../contracts/service-support.ts'
 import { sleep, until } from '../contracts/until.ts'
-import type { WatchCluster } from '../contracts/watch.ts'
+import type { ExitDetails, WatchCluster } from '../contracts/watch.ts'
 import { BROKERS } from '../core/results/service.ts'
 import { LOOPBACK, type ServerAddress } from '../core/server-address.ts'
 import { namesEngine, signalContainers } from '../runtime/docker/marked-containers.ts'
@@ -52,6 +52,7 @@ export type InstanceParts = AppProgram & {
   readonly folder: string
   readonly logs: string
   readonly onProcess: OnProcess
+  readonly onExitAtWork: Own['onExitAtWork']
   readonly made: UndoList
   readonly signal: AbortSignal
 }
@@ -67,11 +68,13 @@ type Own = {
   readonly folder: string
   readonly port: number
   readonly readyOnce: 'consumes' | 'listens' | 'connects'
+  /** It is called if the instance exits by itself after it has asked for inputs, or has listened for them. */
+  readonly onExitAtWork: (name: string, ending: ExitDetails | undefined) => void
 }
 
 /** Opens the proxies of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
-  const { command, env = {}, advertising, watch, made, trails } = parts
+  const { command, env = {}, advertising, watch, made, trails, onExitAtWork } = parts
   const gate = new Gate()
   const followed = parts.follow()
   const allText = [command, ...Object.values(env)].join(' ')
@@ -118,7 +121,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
   const own = { server, gate, database, trails, followed, folder, port, namesEngine: namesEngine(allText) }
-  return new Instance({ ...own, readyOnce, proxies: [toBrokers, toDatabases] }, parts.signal)
+  return new Instance({ ...own, readyOnce, onExitAtWork, proxies: [toBrokers, toDatabases] }, parts.signal)
 }
 
 export class Instance {
@@ -151,7 +154,8 @@ export class Instance {
     this.server = own.server
     this.gate = own.gate
     this.database = own.database
-    own.server.listeners.push((change) => {
+    own.server.listeners.push((change, ending) => {
+      if (change === 'exit' && this.#shouldRun && (this.consumes || this.listens)) own.onExitAtWork(this.name, ending)
       this.#before = { ...own.gate.counts }
       this.listens = false
       if (change === 'start') this.startedMs = performance.now()

@@ -85,7 +85,9 @@ function runWith(run: BegunRun, tested: Tested): BegunRun {
   }
   const workload = { ...run.workload, generator: () => load.flow(), finalGenerator: () => load.final(lastSteps) }
   const observer: RunObserver = {
-    onOp: (op) => service.app.stranded.note(op),
+    onOp(op) {
+      for (const watch of [service.app.stranded, service.app.ownExits]) watch.note(op)
+    },
     finish: async () => ({ conclude: ({ history }) => conclusionOf(tested, history) }),
   }
   const leastDeadlineMs = () => (service.feed.hasSlowAnswers ? SLOW_ANSWER_MS : 0)

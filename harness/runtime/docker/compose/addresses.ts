@@ -5,7 +5,6 @@
 
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type Docker from 'dockerode'
 import { textOf } from '../../host/file-secrets.ts'
 import { kindOf, pathOf } from './mounts.ts'
 import { type ComposeConfig, type ComposeService, extensionOf } from './project-config.ts'
@@ -92,17 +91,6 @@ export function servicesNeeded(config: ComposeConfig, called: readonly string[])
     }
   }
   return needed
-}
-
-/** Warns if another container has one of the project's host ports, since an image may advertise that address to clients by default. */
-export async function runningCopies(docker: Docker, { services }: ComposeConfig): Promise<readonly string[]> {
-  const published = Object.values(services).flatMap(({ ports = [] }) => ports.map((port) => Number(port.published)))
-  return (await docker.listContainers()).flatMap(({ Names, Ports }) => {
-    const port = Ports?.find(({ PublicPort }) => published.includes(PublicPort))?.PublicPort
-    return port === undefined
-      ? []
-      : `localhost:${port} leads to ${Names[0]?.slice(1)}, which is not under test; stop it if your client may be sent there`
-  })
 }
 
 function replaceAdvertised(
