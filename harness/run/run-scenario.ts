@@ -39,6 +39,7 @@ import { factsFor, judgeHistory, type SeenLive } from './judge-history.ts'
 import { portsNeeded } from './ports-needed.ts'
 import { scheduleForFoundLeader, scheduleOf } from './schedule-of.ts'
 import { seenByActors } from './seen-by-actors.ts'
+import { rejectWithExits } from './servers/server-death.ts'
 import { collectEvidence, type EvidenceReader } from './store/evidence.ts'
 import { storeFailures } from './store/failures.ts'
 import { readRunHistory } from './store/reader.ts'
@@ -345,7 +346,8 @@ export async function runOnServers(
     const limitsReached = cluster.limitsReached?.() ?? []
     ending = { plans: actors.plans, observations: await observationsOf(observers, actors), limitsReached }
   } catch (error) {
-    ending = { plans: undefined, observations: [], lostDisk: [await lostDiskResult(cluster, error)] }
+    const withExits = (cause: unknown) => rejectWithExits(cause, actors.servers, cluster, store.path('nodes'))
+    ending = { plans: undefined, observations: [], lostDisk: [await lostDiskResult(cluster, error).catch(withExits)] }
   } finally {
     clearInterval(flushing)
     actors.conditions.noteAwake(monotonicNs() - startNs)

@@ -3,6 +3,8 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import type { ServerWatch } from './server-watch.ts'
 
+const OF_REMOVAL = ['INTERRUPTED', 'CLUSTER_REMOVED']
+
 /** Returns true if a tested server exited at its start or before the error, or if the user's command could not start it. */
 export function isAfterDeath(error: unknown): boolean {
   if (!(error instanceof EnvironmentError)) return false
@@ -18,13 +20,15 @@ export async function rejectWithExits(
   logs: string,
 ): Promise<never> {
   const exited = servers.end().find(({ cause }) => cause === undefined)?.node
-  if (!(error instanceof EnvironmentError) || exited === undefined) throw error
+  // Whoever interrupts a run or removes its cluster has caused the exits too.
+  if (!(error instanceof EnvironmentError) || exited === undefined || OF_REMOVAL.includes(error.code)) throw error
   await cluster.saveLogs(logs).catch(() => {})
   const doubts = servers.findings(logs).results.flatMap((result) => result.doubts ?? [])
   const exits = doubts.map(({ sentence, log }) => [sentence, ...(log?.lines ?? [])].join('\n  '))
-  const { code, message, hint, facts } = error
+  const { code, message, hint, facts, cause } = error
   throw new EnvironmentError(code, [message, ...exits].join('\n'), {
     ...(hint && { hint }),
+    cause,
     facts: { ...facts, exited },
   })
 }
