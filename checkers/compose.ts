@@ -15,15 +15,7 @@ import { because, doubting, doubtsOf } from '../harness/core/doubts/doubt.ts'
 import { withCallers } from '../harness/core/history/callers.ts'
 import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
-import { standsFor } from '../harness/core/results/anomaly-groups.ts'
-import {
-  type CheckResult,
-  concluded,
-  expectedToJudge,
-  mergeVerdicts,
-  namesOf,
-  type Verdict,
-} from '../harness/core/verdict.ts'
+import { type CheckResult, concluded, expectedToJudge, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 import { unknownIfRecheckDisagrees } from './checker-recheck.ts'
 import { CHECKERS, checkerNamed } from './index.ts'
 import { hiddenLoss, linearizability } from './linearizability/linearizability.ts'
@@ -150,26 +142,6 @@ export function withHiddenLoss(
     if (result.checker !== linearizability.name || result.verdict !== 'invalid') return result
     const loss = hiddenLoss(run.isOwnCode ? withCallers(history) : history, run)
     return loss === undefined ? result : { ...result, anomalies: [...result.anomalies, { ...loss, wasHidden: true }] }
-  })
-}
-
-/** Looks behind the reported anomalies for one that `--expect` names and no checker has reported. A suite may have shown that name. */
-export function withExpectedAnomaly(
-  results: readonly CheckResult[],
-  history: History,
-  run: RunFacts,
-  expected: string | undefined,
-): readonly CheckResult[] {
-  // `withHiddenLoss` has already looked for a lost write.
-  const isWanted = (name: string) => expected !== undefined && name !== 'lost-write' && standsFor(expected, name)
-  if (results.some(({ anomalies }) => anomalies.flatMap(namesOf).some(isWanted))) return results
-  return results.map((result) => {
-    const checker = CHECKERS.find(({ name }) => name === result.checker)
-    if (result.verdict !== 'invalid' || !checker?.findHidden || !Object.keys(checker.anomalies ?? {}).some(isWanted))
-      return result
-    const found = checker.findHidden(history, run).anomalies.find(({ name }) => isWanted(name))
-    if (found === undefined) return result
-    return withMeanings(checker, { ...result, anomalies: [...result.anomalies, { ...found, wasHidden: true }] })
   })
 }
 

@@ -2,7 +2,7 @@
 
 import type { Crashes } from '../harness/core/crash.ts'
 import { isFindingName } from '../harness/core/doubts/doubt.ts'
-import { comparisonText, expectableIn, isExpected } from '../harness/core/results/expectation.ts'
+import { comparisonText, expectableIn, meetsExpectation } from '../harness/core/results/expectation.ts'
 import { hasOnlyKnown } from '../harness/core/results/known.ts'
 import type { WriteDamage } from '../harness/core/results/missed-write.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
@@ -136,7 +136,8 @@ export function comparedWith(expected: Expectation, forms: readonly FormAttempts
   const passes = (result: AttemptResult) => result.verdict === 'valid' || result.isKnown
   if (expected.verdict === 'valid' && verdict !== 'valid' && forms.every(({ results }) => results.every(passes)))
     return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
-  const isMet = isExpected(expected, verdict, kinds)
+  const shown = forms.flatMap((form) => form.shown?.record ?? [])
+  const isMet = meetsExpectation(expected, verdict, shown, kinds)
   return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }
 

@@ -4,7 +4,7 @@ import { expectedText } from '../harness/core/option-values.ts'
 import { isOwnCode } from '../harness/core/own-code.ts'
 import { quoted } from '../harness/core/replay-command.ts'
 import { ASSERTIONS } from '../harness/core/results/assertion.ts'
-import { comparisonText, foundNames } from '../harness/core/results/expectation.ts'
+import { comparisonText, expectableIn, foundNames, isExpected } from '../harness/core/results/expectation.ts'
 import { leadingResults } from '../harness/core/results/lead-anomaly.ts'
 import {
   LENGTH_CHECKER,
@@ -148,9 +148,15 @@ export function expectationText({ scenario: { expect }, expectationMet }: RunRec
   return expectedText(expect)
 }
 
-/** Lists the names that a run found in place of the expected one. The text is empty if it found nothing, or met its `--expect`. */
+/** Lists the names that a run found in place of the expected one, or beside it. The text is empty if it found nothing, or met its `--expect`. */
 export function foundInstead(record: RunRecord): string {
   return record.expectationMet === false && record.verdict !== 'valid' ? listed([...new Set(foundNames(record))]) : ''
+}
+
+/** Returns true if the run found what it was expected to, whatever else it found. */
+export function hasExpected(record: RunRecord): boolean {
+  const { expect } = record.scenario
+  return expect !== undefined && isExpected(expect, record.verdict, expectableIn(record))
 }
 
 /** Says what an unmet `--expect` asked for, and what was found instead. */

@@ -55,7 +55,8 @@ process.on('disconnect', async () => {
   process.exit(left.length > 0 ? NOT_REMOVED : 0)
 })
 process.on('message', async (order: JobOrder) => {
-  if ('abort' in order) abort()
+  if ('abort' in order && order.isOutOfTime) current.stopping.abort(new DOMException('the time is up', 'TimeoutError'))
+  else if ('abort' in order) abort()
   if ('runsAtOnce' in order) current.runsAtOnce = Math.max(current.runsAtOnce, order.runsAtOnce)
   if (!('task' in order) || !process.connected) return
   adoptTrialResults(order.trials)

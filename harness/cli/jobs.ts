@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { flushCompileCache } from 'node:module'
 import { entryPoint } from '../core/entry-points.ts'
 import { EnvironmentError } from '../core/errors.ts'
-import type { Observer } from '../execute/observer.ts'
+import { isOutOfTime, type Observer } from '../execute/observer.ts'
 import { finalIfRecorded } from '../execute/recorded-before-error.ts'
 import { adoptTrialResults, type TrialResults, trialResults } from '../runtime/docker/engine-trial.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
@@ -20,7 +20,7 @@ type Command = { readonly module: string; readonly args: readonly unknown[] }
 export type JobOrder =
   | (Command & { readonly task: unknown; readonly trials: TrialResults })
   | { readonly runsAtOnce: number }
-  | { readonly abort: true }
+  | { readonly abort: true; readonly isOutOfTime: boolean }
 export type JobNews =
   | PoolAnswer
   | { readonly kind: 'violation' }
@@ -53,7 +53,7 @@ class Jobs<Task, Result> {
     const [child = this.#start()] = this.#idle
     this.#idle.delete(child)
     this.#busy.add(child)
-    const abort = () => child.send({ abort: true })
+    const abort = () => child.send({ abort: true, isOutOfTime: isOutOfTime(observer) })
     observer.signal?.addEventListener('abort', abort)
     child.send({ ...this.#command, task, trials: trialResults() })
     for (const each of this.#busy) each.send({ runsAtOnce: this.#busy.size })

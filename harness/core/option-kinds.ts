@@ -52,7 +52,7 @@ export type ChoiceKind<Name> = Omit<Kind<Name>, 'choices'> & { readonly choices:
 type Details<Field> = {
   /** The places that take the option, if they differ from those of its group. */
   readonly in?: readonly Place[]
-  /** The kinds of cluster to which the option applies, if not to all. With any other, it gets a warning unless it is refused. */
+  /** The kinds of cluster to which the option applies, if not to all. With any other, it is refused. */
   readonly clusters?: readonly ClusterKind[]
   /** The scenario gets an optional field of this name, in which the value is stored. */
   readonly field?: Field

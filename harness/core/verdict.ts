@@ -9,8 +9,10 @@ export type Verdict = 'valid' | 'invalid' | 'unknown'
 export type Anomaly = {
   /** The anomaly's name from the literature, in kebab-case, such as 'stale-read', 'nonlinearizable' or 'lost-write'. */
   readonly name: string
-  /** The anomaly's original name, if further evidence, such as the final reads or the nodes' logs, has led to a more specific one. */
+  /** The anomaly's previous name, if further evidence, such as the final reads or the nodes' logs, has led to a more specific one. */
   readonly formerName?: string
+  /** The names before `formerName`, if the anomaly was renamed more than once. */
+  readonly earlierNames?: readonly string[]
   /** If set, the checker had stopped at another anomaly, and a further search found this one. */
   readonly wasHidden?: true
   /** If set, this lost write has the same witness as an anomaly of that name, and a suite that accepts that one accepts it too. */
@@ -80,9 +82,17 @@ export type CheckerTotals = {
   readonly isLowerBound?: boolean
 } & { readonly [damage in DamageKind]?: number | undefined }
 
-/** Returns every name under which `--expect` and `shrink --anomaly` accept the anomaly. */
-export function namesOf({ name, formerName }: Pick<Anomaly, 'name' | 'formerName'>): readonly string[] {
-  return formerName === undefined ? [name] : [name, formerName]
+export type Naming = Pick<Anomaly, 'name' | 'formerName' | 'earlierNames'>
+
+/** Returns every name that the anomaly has had, the latest first. */
+export function namesOf({ name, formerName, earlierNames = [] }: Naming): readonly string[] {
+  return formerName === undefined ? [name] : [name, formerName, ...earlierNames]
+}
+
+/** Returns the fields that name an anomaly. With `newName`, its present name becomes a former one. */
+export function namingOf(anomaly: Naming, newName?: string): Naming {
+  const [name = anomaly.name, formerName, ...earlierNames] = [newName ?? [], namesOf(anomaly)].flat()
+  return { name, ...(formerName && { formerName }), ...(earlierNames.length > 0 && { earlierNames }) }
 }
 
 export type IsolationWitness = {

@@ -1,5 +1,5 @@
 /** Chooses the checkers of a run, and the reader of its system's Raft logs. */
-import { withExpectedAnomaly, withHiddenLoss } from '../../checkers/compose.ts'
+import { withHiddenAnomalies, withHiddenLoss } from '../../checkers/compose.ts'
 import { composeWithClosing } from '../../checkers/with-closing.ts'
 import { type Budget, DEFAULT_BUDGET, type RunFacts, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
@@ -24,7 +24,7 @@ export function checkersOf(workload: Workload, facts: RunFacts): readonly string
   return [...checkers, ...(inside.logs === undefined ? WHITE_BOX_CHECKERS : [BROKER_CHECKER])]
 }
 
-/** Runs the named checkers. If they stop at a violation, it looks behind that for a loss, and for the anomaly that is expected. */
+/** Runs the named checkers. If they stop at a violation, it looks behind that for a loss and, if an anomaly is expected, for all others. */
 export function checkRun(
   names: readonly string[],
   whole: History,
@@ -35,7 +35,8 @@ export function checkRun(
   const results = composeWithClosing(names, whole, facts, budget)
   if (results.every(({ verdict }) => verdict !== 'invalid')) return results
   const history = shownHistory(whole, results)
-  return withExpectedAnomaly(withHiddenLoss(results, history, facts), history, facts, expect?.anomaly)
+  const found = { results: withHiddenLoss(results, history, facts) }
+  return (expect?.anomaly === undefined ? found : withHiddenAnomalies(found, facts, () => history)).results
 }
 
 export function budgetOf({ searchSteps, searchBytes }: Scenario): Budget {

@@ -40,6 +40,11 @@ export function sharingOf({ runsAtOnce = () => 1 }: Observer): { readonly [name:
   return runsAtOnce() > 1 ? { 'runs-at-once': String(runsAtOnce()) } : {}
 }
 
+/** Returns true if the signal was aborted because a time limit, such as a suite's budget, was reached. */
+export function isOutOfTime({ signal }: Pick<Observer, 'signal'>): boolean {
+  return signal?.reason instanceof DOMException && signal.reason.name === 'TimeoutError'
+}
+
 /** Returns an observer for one of many runs. It reports the run's steps as progress, with a prefix that names the run. */
 export function prefixed(observer: Observer, prefix: () => string): Observer {
   const onProgress = (text: () => string, isUrgent?: boolean) =>

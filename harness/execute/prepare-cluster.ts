@@ -15,9 +15,8 @@ import { tryLeader } from '../runtime/leader/try-leader.ts'
 import { type ClusterSpec, getHelperImage, getImages, removeDeadRuns, startServers } from '../runtime/start.ts'
 import { checkCombination } from '../scenario/check-scenario.ts'
 import { type Refusals, tryDisksIfNeeded, tryWhatIsNeeded } from '../scenario/possible-families.ts'
-import { unfitOptionWarnings } from '../scenario/unfit-options.ts'
 import { declareAhead } from './declare-ahead.ts'
-import { type ExposingTest, sayOnce, testedVersion, warnOfKnownBugs } from './known-bugs.ts'
+import { type ExposingTest, testedVersion, warnOfKnownBugs } from './known-bugs.ts'
 import { readSettings } from './read-settings.ts'
 import type { RunProgress } from './waits.ts'
 
@@ -72,7 +71,6 @@ export async function prepareCluster<Spec extends ClusterSpec>(
     ...manner
   } = needs
   const { onStep = () => {}, onMessage = onStep, signal = new AbortController().signal } = observer
-  for (const warning of unfitOptionWarnings(system, given)) sayOnce(observer, warning)
   if (system.runtime === 'containers' && !isLocal(system) && given.attached?.servers === undefined)
     await removeDeadRuns(onStep, onMessage)
   // Each process must find out for itself whether it has to use an older helper image.

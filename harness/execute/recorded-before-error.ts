@@ -1,7 +1,8 @@
-/** An error of the environment may end a run that has already recorded a violation. A retry must not hide that violation. */
+/** An error of the environment or a suite's budget may end a run that has already recorded a violation. That violation must still count. */
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { BUILT_IN_CHECKERS, CHECKERS } from '../../checkers/index.ts'
 import { isUsersFamily } from '../../nemesis/index.ts'
 import { declaredBy } from '../contracts/declared-by.ts'
 import { EnvironmentError } from '../core/errors.ts'
@@ -13,7 +14,7 @@ import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { displayPath } from './display-path.ts'
 import { executeRun } from './execute-run.ts'
 import { type FinishedRun, withRecheck } from './finished-run.ts'
-import type { Observer } from './observer.ts'
+import { isOutOfTime, type Observer } from './observer.ts'
 import { judgeAgain } from './stored-run.ts'
 
 const NOT_CHECKED = 'NOT_CHECKED'
@@ -27,11 +28,15 @@ export function mayHideViolation(error: unknown): boolean {
   return isAfterDeath(error) || (error instanceof EnvironmentError && error.code === NOT_CHECKED)
 }
 
-/** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
+/**
+ * Calls `executeRun`. If the environment fails or the time is up after an invalid history was recorded, it returns that verdict anyway.
+ * A run that was out of time could not have passed, so it is returned only if `isFailure` finds a violation that its caller does not accept.
+ */
 export async function executeKeepingViolation(
   prepared: PreparedRun,
   out: string,
   observer: Observer,
+  isFailure: (recorded: FinishedRun) => boolean = () => true,
 ): Promise<FinishedRun> {
   let directory: string | undefined
   try {
@@ -43,12 +48,30 @@ export async function executeKeepingViolation(
       },
     })
   } catch (error) {
+    if (isOutOfTime(observer) && hasHistory(directory)) {
+      const stopped = judgeRecorded(prepared, directory, outOfTime())
+      if (stopped.record.verdict === 'invalid' && isFailure(stopped)) return requireProof(stopped)
+    }
     if (observer.signal?.aborted || !(error instanceof EnvironmentError) || !hasHistory(directory)) throw error
     const recorded = judgeRecorded(prepared, directory, error)
     if (recorded.record.verdict !== 'invalid') throw error
     observer.onMessage?.(`warning: ${endedWith(error)}`)
     return recorded
   }
+}
+
+export function outOfTime(): EnvironmentError {
+  return new EnvironmentError('INTERRUPTED', 'the budget was spent')
+}
+
+/** A plugin's checker may rely on a whole run, so what it alone finds in a part of one is only a reason not to pass. */
+function requireProof(stopped: FinishedRun): FinishedRun {
+  const invalid = stopped.record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
+  const mayNeedWhole = (name: string) =>
+    CHECKERS.some((each) => each.name === name && !BUILT_IN_CHECKERS.includes(each) && !each.isPrefixClosed)
+  if (!invalid.every(mayNeedWhole)) return stopped
+  const history = displayPath(stopped.directory)
+  throw withoutRetry(outOfTime(), `The checker ${invalid[0]} finds a violation in the unfinished history in ${history}`)
 }
 
 function judgeRecorded(prepared: PreparedRun, directory: string, error: EnvironmentError): FinishedRun {

@@ -5,7 +5,7 @@ import { because } from '../core/doubts/doubt.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { headlineOf, severityOf } from '../core/results/anomaly-kinds.ts'
 import { brokenIn } from '../core/results/expectation.ts'
-import { hasOnlyKnown } from '../core/results/known.ts'
+import { hasOnlyKnown, hasUnacceptedViolation } from '../core/results/known.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { RISKS, type Risk, type RiskTrial, risksIn, SAFE_RISKS } from '../core/results/risks.ts'
 import { totalsOf } from '../core/results/totals.ts'
@@ -16,7 +16,7 @@ import { circumstancesOf, judge } from '../run/judge/judge.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { displayPath } from './display-path.ts'
 import type { FinishedRun } from './finished-run.ts'
-import type { Observer } from './observer.ts'
+import { isOutOfTime, type Observer } from './observer.ts'
 import { writeRunReports } from './write-reports.ts'
 
 /**
@@ -41,6 +41,8 @@ export async function tryRisks(
   const runs: FinishedRun[] = []
   const rows: RiskTrial[] = []
   const errors: Error[] = []
+  const { expect, known } = usual.scenario
+  const hasUnaccepted = ({ record }: FinishedRun) => hasUnacceptedViolation(record, expect, known)
   for (const risk of risks) {
     const { settings, instead } = risk
     observer.onMessage?.(
@@ -56,6 +58,7 @@ export async function tryRisks(
         folder: displayPath(run.directory),
       })
     } catch (error) {
+      if (isOutOfTime(observer) && runs.some(hasUnaccepted)) break
       if (observer.signal?.aborted || !(error instanceof UsageError || error instanceof EnvironmentError)) throw error
       errors.push(error)
       rows.push({ settings, instead, outcome: 'not tried', detail: hideInStoredError(error.message, process.env) })
@@ -63,7 +66,7 @@ export async function tryRisks(
   }
   // The first run had the risky values, so it says nothing about the safe ones.
   if (first && !(trials.isSafe && risks.length > 0)) runs.push(first)
-  const worst = runs.find(({ record }) => record.verdict === 'invalid') ?? runs[0]
+  const worst = runs.find(hasUnaccepted) ?? runs.find(({ record }) => record.verdict === 'invalid') ?? runs[0]
   if (worst === undefined) throw errors[0]
   const { record, history } = worst
   const safeCommand = risksCommand(usual.scenario, record.declared, SAFE_RISKS)

@@ -6,7 +6,7 @@ import type { CallExpression, Node } from '@babel/types'
 import { FAMILY_VERBS } from '../core/faults/built-in.generated.ts'
 import { methodName } from '../core/plan/grammar.ts'
 import { planMistake } from '../core/plan/mistake.ts'
-import type { FaultPlan } from '../core/plan/step.ts'
+import type { FaultPlan, FileLine } from '../core/plan/step.ts'
 import {
   ancestorsOf,
   childrenOf,
@@ -39,6 +39,15 @@ export function withCodeRead(plan: FaultPlan): FaultPlan {
   if (call === undefined || others.length > 0) return mayAssert(program) ? plan : { ...plan, needsFault: true }
   refuseDroppedHelpers(call)
   return mayAssert(call) ? plan : { ...plan, needsFault: true }
+}
+
+/** Returns the lines of a file that call a method with the name of a fault. */
+export function faultLinesIn(file: string): readonly FileLine[] {
+  const program = programOf(file)
+  return (program ? nodesIn(program) : []).flatMap((node) => {
+    const isFault = node.type === 'CallExpression' && FAULT_METHODS.includes(nameOf(node.callee))
+    return isFault && node.callee.loc ? { file, line: node.callee.loc.end.line } : []
+  })
 }
 
 function isPlanCall(node: Node, line: number | undefined): boolean {

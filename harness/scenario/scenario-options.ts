@@ -33,6 +33,8 @@ import type { LoadedPlans } from './load-faults.ts'
 import { nemesesOf, plansOf, withoutRefused } from './nemesis-option.ts'
 import type { Parts } from './parts.ts'
 import { furtherOutputs, partsWithService } from './service-options.ts'
+import { checkSkippedFaults } from './skipped-faults.ts'
+import { refuseUnfitOptions } from './unfit-options.ts'
 
 /** The options as the user typed them. This file applies all defaults. */
 export type ScenarioOptions = ConfigOptions & SystemOptions & Pick<Scenario, 'instances'>
@@ -104,6 +106,8 @@ export function scenarioFromOptions(
   const isOpen = options.time === undefined && plans.size > 0
   const scenario = isOpen ? lasting(lengthOfPlans({ ...parts, scenario: draft }, faultPlans)) : draft
   checkScenario(scenario, parts, faultPlans)
+  refuseUnfitOptions(parts.system, scenario, options)
+  checkSkippedFaults({ ...parts, scenario }, faultPlans)
   return withClientRecovery(scenario)
 }
 

@@ -13,7 +13,7 @@ import { checkKnown } from '../core/known-option.ts'
 import { expectationOf, integer } from '../core/option-values.ts'
 import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
-import { isKnown } from '../core/results/known.ts'
+import { hasUnacceptedViolation, isKnown } from '../core/results/known.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { hasServerFinding } from '../core/results/script-record.ts'
 import type { JudgedRun, KnownAnomalies } from '../core/results/suite-result.ts'
@@ -35,7 +35,7 @@ import { withProject } from '../execute/guarantees/own-project.ts'
 import { checkAccept, type PreparedAttempt, prepareAttempts } from '../execute/guarantees/prepare-attempts.ts'
 import { runsAlone } from '../execute/guarantees/real-forms.ts'
 import { type FormsOptions, reportedForm, runForms } from '../execute/guarantees/run-forms.ts'
-import type { Observer } from '../execute/observer.ts'
+import { isOutOfTime, type Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
 import { executeKeepingViolation, finalIfRecorded, mayRetry, withoutRetry } from '../execute/recorded-before-error.ts'
 import { tryRisks } from '../execute/try-risks.ts'
@@ -59,6 +59,7 @@ import { type Asked, type CellRun, failureOfRun, failureOfScript, judgedRun } fr
 import { warnOfUnknownNames } from './known-names.ts'
 import { crashFigures, figuresOfRun, operationsIn } from './run-figures.ts'
 import type { CellContext, CellRunner } from './runner-contract.ts'
+import { requireNoViolation } from './stopped-forms.ts'
 
 /** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
@@ -95,13 +96,14 @@ export async function runAsCell(
   known?: KnownAnomalies,
 ): Promise<CellRun> {
   const preparedIn = new Map<string, PreparedRun>()
+  const { seed, expect } = prepared.scenario
   const finished = await tryRisks(prepared, observer, async (each) => {
-    const ran = await executeKeepingViolation(each, out, observer)
+    const isFailure = (stopped: FinishedRun) => hasUnacceptedViolation(withHiddenInRun(stopped, each), expect, known)
+    const ran = await executeKeepingViolation(each, out, observer, isFailure)
     preparedIn.set(ran.directory, each)
     return ran
   })
   const { history, directory, others = [] } = finished
-  const { seed, expect } = prepared.scenario
   const withHidden = (ran: FinishedRun) =>
     expect ? ran.record : withHiddenInRun(ran, preparedIn.get(ran.directory) ?? prepared)
   const record = withHidden(finished)
@@ -190,8 +192,10 @@ async function formsUntilInvalid(
   observer: Observer,
 ): Promise<readonly FormAttempts[]> {
   const forms: FormAttempts[] = []
+  const begun: string[] = []
   let unjudged: string | undefined
   const onBegun = (directory: string) => {
+    begun.push(directory)
     unjudged = directory
   }
   try {
@@ -210,6 +214,7 @@ async function formsUntilInvalid(
         break
     }
   } catch (error) {
+    if (isOutOfTime(observer)) requireNoViolation({ plans, finished: forms, begun }, { expected, known })
     if (observer.signal?.aborted || !mayRetry(error)) throw error
     const stalled = forms.find(({ shown }) => shown?.record.stall && shown.record.verdict === 'unknown')?.shown
     if (stalled) throw withoutRetry(error, `The attempt in ${stalled.folder} may have stalled`)

@@ -8,8 +8,10 @@ import { UsageError } from '../core/errors.ts'
 import { hasFields } from '../core/json.ts'
 import { rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
+import { RISKS, SAFE_RISKS } from '../core/results/risks.ts'
 import { takesAnyCluster } from '../execute/guarantees/choose-forms.ts'
 import { nemesisLabel } from '../scenario/nemesis-items.ts'
+import { CHOSEN_BY_RISKS } from '../scenario/prepare-risks.ts'
 import {
   byName,
   CELL_OPTIONS,
@@ -40,7 +42,6 @@ export type Suite = {
   readonly name?: string
   readonly budget?: string
   readonly cells: readonly Cell[]
-  readonly warnings: readonly string[]
 }
 
 type Entry = { readonly place: ValuePath; readonly options: CellOptions }
@@ -77,14 +78,21 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}, fo
       return cell
     }),
   )
+  requireInherited({ ...common, ...overrides }, cells)
   return {
     ...(name !== undefined && { name: at(['name'], () => textOf(name, 'name')) }),
     ...(budget !== undefined && { budget: at(['budget'], () => textOf(budget, 'budget')) }),
     cells,
-    warnings: Object.keys({ ...common, ...overrides })
-      .filter((option) => !cells.some((cell) => option in cell || option in cell.options))
-      .map((option) => `warning: the option ${option} applies to no cell of this suite`),
   }
+}
+
+function requireInherited(options: CellOptions, cells: readonly Cell[]): void {
+  const unused = Object.keys(options).find((option) => !cells.some((cell) => option in cell || option in cell.options))
+  if (unused === undefined) return
+  throw new UsageError('BAD_SUITE', `the option ${unused} applies to no cell of this suite`, {
+    hint: 'Leave it out.',
+    facts: { place: [unused] },
+  })
 }
 
 function at<Value>(place: ValuePath, read: () => Value): Value {
@@ -184,8 +192,9 @@ function cellOf(
   return { name, place, options, ...(seeds !== undefined && { seeds: parseSeeds(seeds) }) }
 }
 
-/** Returns the suite options that a test ignores: the workload for a random campaign, the cluster for a script tied to one system. */
-function notInherited({ campaign, scenario }: CellOptions): readonly string[] {
+/** Returns the suite's options that a cell leaves to the others, because it chooses its own workload, pace or cluster. */
+function notInherited({ campaign, scenario, nemesis }: CellOptions): readonly string[] {
+  if (nemesis === RISKS || nemesis === SAFE_RISKS) return CHOSEN_BY_RISKS
   if (campaign === true) return ['workload']
   return scenario === undefined || takesAnyCluster(scenario) ? [] : OF_CLUSTER
 }

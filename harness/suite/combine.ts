@@ -195,15 +195,12 @@ function combineSeed(attempts: readonly Made[], isDrawn: boolean): SeedResult {
   return {}
 }
 
-/**
- * Returns the note for a run that the budget stopped. The suite does not check its history, because that would exceed
- * the budget, and a plugin's checker may need a whole run.
- */
+/** Returns the note for a run that the budget stopped. One that had recorded a violation has a verdict instead. */
 function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
-  const stopped = 'not judged, because the budget stopped it'
+  const stopped = 'no verdict, because the budget stopped it'
   if (recorded === undefined) return repeat === undefined ? stopped : `${stopped}. To run it again: ${repeat}`
   const folder = quoted(join(journal.directory, recorded))
-  return `${stopped}. Its history may have a violation. To judge it: ordeal check ${folder}`
+  return `${stopped}. To see what it had recorded: ordeal check ${folder}`
 }
 
 function combineCell(

@@ -32,7 +32,7 @@ import {
   comparisonText,
   expectableIn,
   foundNames,
-  isExpected,
+  meetsExpectation,
   rankedIn,
 } from '../core/results/expectation.ts'
 import { assertionWords } from '../core/results/finding.ts'
@@ -81,7 +81,7 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const figures = { ...given.figures, ...(headline && { headline }) }
   const forBaseline = { ...formerNamesOf(others), ...assertionsOf(records) }
   const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...forBaseline }
-  if (isExpected(expected ?? { verdict: 'valid' }, verdict, run.kinds)) return { ...run, status: 'passed' }
+  if (meetsExpectation(expected ?? { verdict: 'valid' }, verdict, records)) return { ...run, status: 'passed' }
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const seen = [...names(broken), ...namesOfDoubts(findings)]
   const unlisted = findings.filter((each) => !isKnown({ name: nameOfDoubt(each) }, known))

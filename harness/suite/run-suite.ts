@@ -268,7 +268,7 @@ async function runTurn(
     }
     return { attempt, ending: 'verdict' }
   } catch (error) {
-    if (observer.signal.aborted) {
+    if (observer.signal.aborted && !mayHideViolation(error)) {
       const next = hasHistory(begun) ? { recorded: relative(directory, begun) } : { repeat }
       return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
     }

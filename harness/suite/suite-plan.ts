@@ -35,7 +35,6 @@ export type ReadySuite = {
   readonly plan: SuiteOutline
   readonly cells: readonly ReadyCell[]
   readonly budgetMs: number | undefined
-  readonly warnings: readonly string[]
 }
 
 export async function planSuite(path: string, options: SuitePlanOptions): Promise<ReadySuite> {
@@ -88,7 +87,6 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
   return {
     plan,
     cells,
-    warnings: suite.warnings,
     budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget),
   }
 }

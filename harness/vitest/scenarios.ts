@@ -1,6 +1,7 @@
 /** Declares a suite as vitest tests, one for each cell and seed. */
 
 import { failureText } from '../../reports/suite/rows.ts'
+import { UsageError } from '../core/errors.ts'
 import { visible } from '../core/visible.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { indexRuns } from '../execute/write-reports.ts'
@@ -15,7 +16,6 @@ import {
   failure,
   NO_TIMEOUT,
   observerOfTest,
-  printLine,
   printRisks,
   runInTest,
   SEED,
@@ -24,7 +24,7 @@ import {
 } from './test-run.ts'
 
 /**
- * The same definition that defineSuite() takes. Tests are declared in advance, so `budget` has no effect, and a cell
+ * The same definition that defineSuite() takes. Tests are declared in advance, so `budget` is refused, and a cell
  * without seeds uses the seed 1.
  */
 export type SuiteTest = SuiteDefinition & { readonly out?: string }
@@ -37,9 +37,11 @@ export function scenarios(name: string, given: SuiteTest, ...further: never[]): 
   declareAtCaller(scenarios, (test) => {
     refuseBody('scenarios()', given, further)
     const { out = 'runs', ...definition } = given
-    const { cells, budget, warnings } = expandSuite(definition)
-    warnings.forEach(printLine)
-    if (budget !== undefined) printLine('warning: scenarios() ignores budget, because tests are declared in advance')
+    const { cells, budget } = expandSuite(definition)
+    if (budget !== undefined)
+      throw new UsageError('BAD_OPTION', 'scenarios() takes no budget, because its tests are declared in advance', {
+        hint: 'List the seeds instead, or run the suite with `ordeal suite`.',
+      })
     const { index, total } = shardOf(undefined, { ORDEAL_SHARD: process.env['ORDEAL_SHARD'] })
     const required = requiredRuns(ranked(cells), total)
     for (const [i, cell] of cells.entries())

@@ -44,6 +44,7 @@ import {
   effortText,
   expectationText,
   foundInstead,
+  hasExpected,
   leaderChangesText,
   outcomeOf,
   outcomeText,
@@ -279,7 +280,9 @@ function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Pa
   const figures = totalsText(totalsOf(record), damagesOf(record))
   const found = foundInstead(record)
   const totals = [
-    ...(found === '' ? [] : rows('found', `${found}, in place of ${expected}`, paint)),
+    ...(found === ''
+      ? []
+      : rows('found', `${found}, ${hasExpected(record) ? 'which is more than' : 'in place of'} ${expected}`, paint)),
     ...(figures === '' ? [] : rows('totals', figures, paint)),
   ]
   const happened = diagnosis?.headline ?? leadFinding(record)?.sentence

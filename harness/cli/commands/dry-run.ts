@@ -23,7 +23,6 @@ import { longRunWarnings, retirementOf } from '../../scenario/long-run.ts'
 import type { PreparedRun } from '../../scenario/prepare-run.ts'
 import { serviceStepsPlan } from '../../scenario/service-options.ts'
 import { type DryRun, type DryStep, timelineOf } from '../../scenario/timeline.ts'
-import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
 import { retiring } from '../../workloads/retiring.ts'
 import { print, printMessage } from '../terminal/output.ts'
 
@@ -43,7 +42,6 @@ const STEPS_TEXT = 'A phase without faults comes first. Each step waits until th
 
 export async function printDryRun(task: Repetition, out: string, isJson: boolean): Promise<void> {
   if (task.kind === 'run') {
-    for (const warning of unfitOptionWarnings(task.prepared.system, task.prepared.scenario)) printMessage(warning)
     for (const warning of task.prepared.versionWarnings ?? []) printMessage(`warning: ${warning}`)
     const families = drawnFamilies(task.prepared)
     const workload = retiring(task.prepared.workload, retirementOf(task.prepared, families))

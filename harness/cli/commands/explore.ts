@@ -10,7 +10,7 @@ import { UsageError } from '../../core/errors.ts'
 import { dashed } from '../../core/option-rows.ts'
 import { expectationOf, integer, malformed, SEED_MAX } from '../../core/option-values.ts'
 import type { CampaignRecord } from '../../core/results/campaign-record.ts'
-import { isExpected } from '../../core/results/expectation.ts'
+import { meetsExpectation } from '../../core/results/expectation.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import {
   pluginsOfCampaign,
@@ -136,5 +136,5 @@ function exitCode(record: CampaignRecord, expected: Expectation | undefined): nu
   if (expected === undefined) return EXIT[record.verdict]
   const { verdict, failing } = record
   const names = failing.flatMap(({ anomaly, cause }) => [anomaly?.name ?? [], cause?.anomalies ?? []].flat())
-  return exitCodeOf({ verdict, expectationMet: isExpected(expected, verdict, names) })
+  return exitCodeOf({ verdict, expectationMet: meetsExpectation(expected, verdict, [], names) })
 }

@@ -50,7 +50,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   const schedule = scheduleOf(options)
   const ready = await planSuite(path, options)
   const { plan, cells, budgetMs } = ready
-  for (const warning of [...ready.warnings, ...notesOn(options)]) printMessage(warning)
+  for (const note of notesOn(options)) printMessage(note)
   const share = shareOf(ready, shard)
   if (share.length === 0)
     printMessage(`warning: shard ${shardText(shard)} has nothing to do: the suite has more shards than runs`)

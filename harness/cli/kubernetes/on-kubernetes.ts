@@ -62,7 +62,7 @@ export async function onKubernetes(given: string, options: KubernetesOptions): P
   const needs = needsOf(ready, schedule.jobs, options)
   const target = await currentTarget(options)
   printMessage(`Kubernetes: context ${target.context}, namespace ${target.namespace}`)
-  for (const warning of [...ready.warnings, ...notesOn(options)]) printMessage(warning)
+  for (const note of notesOn(options)) printMessage(note)
   const baseline = readBaseline(options)
   const excuse = baseline && options.failOnNew ? excusedBy(baseline, ready.plan) : undefined
   const directories: string[] = []

@@ -3,7 +3,7 @@
  * result.json.
  */
 
-import type { Anomaly, CheckResult, Verdict } from '../verdict.ts'
+import { type Anomaly, type CheckResult, type Naming, namingOf, type Verdict } from '../verdict.ts'
 import type { OpCounts } from './record.ts'
 
 export type CaseResult = {
@@ -26,11 +26,11 @@ export type CaseResult = {
 }
 
 /** A summary of an anomaly together with the checker that found it. */
-export type FoundAnomaly = Pick<CheckResult, 'checker'> & Pick<Anomaly, 'name' | 'formerName' | 'sentence'>
+export type FoundAnomaly = Pick<CheckResult, 'checker'> & Naming & Pick<Anomaly, 'sentence'>
 
 /** Returns the anomalies of all checkers, in the order of their results. */
 export function anomaliesOf({ results }: Pick<CaseResult, 'results'>): readonly FoundAnomaly[] {
   return results.flatMap(({ checker, anomalies }) =>
-    anomalies.map(({ name, formerName, sentence }) => ({ checker, name, ...(formerName && { formerName }), sentence })),
+    anomalies.map((anomaly) => ({ checker, ...namingOf(anomaly), sentence: anomaly.sentence })),
   )
 }

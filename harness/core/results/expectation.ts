@@ -8,6 +8,7 @@ import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, st
 import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
+import { unexpectedBeside } from './unexpected-anomalies.ts'
 
 const NAMES_MAX = 4
 
@@ -21,6 +22,33 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return anomaly === undefined ? !areOnlyAssertions(kinds) : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
+/** Returns true if what was expected is found, and nothing else. `kinds` may add the names of runs whose records are gone. */
+export function meetsExpectation(
+  expected: Expectation,
+  verdict: Verdict,
+  records: readonly Checked[],
+  kinds: readonly string[] = records.flatMap(expectableIn),
+): boolean {
+  return isExpected(expected, verdict, kinds) && unexpectedIn(expected, records, kinds).length === 0
+}
+
+/** Returns the names of the violations that the expectation does not accept. A bare `invalid` accepts all. */
+export function unexpectedIn(
+  { verdict, anomaly }: Expectation,
+  records: readonly Checked[],
+  kinds: readonly string[] = [],
+): readonly string[] {
+  const broken = records.flatMap(brokenIn)
+  if (verdict !== 'invalid') return broken.map(({ name }) => name)
+  if (anomaly === undefined) return []
+  // These are the names of other runs, and the losses that only the totals have.
+  const facts = records.flatMap((record) => record.facts ?? [])
+  const others = kinds
+    .filter((name) => !broken.some((each) => each.group === name || namesOf(each).includes(name)))
+    .map((name) => facts.find((fact) => fact.name === name) ?? { name })
+  return unexpectedBeside(anomaly, [...broken, ...others])
+}
+
 /** Returns a sentence such as 'Expected invalid:lost-write, but the verdict is invalid (stale-read).' */
 export function comparisonText(
   expected: Expectation,
@@ -32,7 +60,9 @@ export function comparisonText(
   // A user who has got what was expected need not choose among many names.
   const isListed = names.length > 0 && (!isMet || names.length <= NAMES_MAX)
   const found = `the verdict is ${verdict}${isListed ? ` (${names.join(', ')})` : ''}`
-  return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.`
+  const isBeside = !isMet && expected.anomaly !== undefined && isExpected(expected, verdict, kinds)
+  const rule = isBeside ? ' An expected anomaly excuses no worse one, and no damage of another kind.' : ''
+  return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.${rule}`
 }
 
 /** Returns what a report calls the findings of a run: its anomalies, beginning with its name, or else the codes of its doubts. */

@@ -1,17 +1,16 @@
 /** Says what a run has found, and whether another run shows the same. Commands that repeat a failure all compare runs in this way. */
 import { CRASH } from '../crash.ts'
 import { doubtsOf, isFinding } from '../doubts/doubt.ts'
-import { type Anomaly, type FailedAssertion, namesOf } from '../verdict.ts'
+import { type Anomaly, type FailedAssertion, type Naming, namesOf, namingOf } from '../verdict.ts'
 import { leadAnomaly, leadingResults } from './lead-anomaly.ts'
 import type { RunRecord } from './record.ts'
 
 /** A finding leaves out the keys, nodes and times, which differ from run to run. */
-export type RunFinding = {
+export type RunFinding = Omit<Naming, 'name'> & {
   /** A `failure` is a finding that makes a run unknown, such as an exit. A `crash` is a report in a log, which even a valid run may have. */
   readonly kind: 'anomaly' | 'failure' | 'crash'
   /** The name of the anomaly, the code of the failure, or the name of the crash. `known` accepts the finding by this name. */
   readonly name: string
-  readonly formerName?: string
   /** The checker that reported it. Only those of anomalies are compared, since several checks may notice the same failure. */
   readonly checker: string
   /** The words of a failed assertion, which tell it from the plan's other assertions. */
@@ -66,12 +65,12 @@ export function assertionWords({ message }: FailedAssertion): string {
   return message.replaceAll(/-?\d+(\.\d+)?/g, '#')
 }
 
-function ofAnomaly(checker: string, { name, formerName, assertion }: Anomaly): RunFinding {
+function ofAnomaly(checker: string, anomaly: Anomaly): RunFinding {
+  const { assertion } = anomaly
   return {
     kind: 'anomaly',
-    name,
+    ...namingOf(anomaly),
     checker,
-    ...(formerName && { formerName }),
     ...(assertion && { words: assertionWords(assertion) }),
   }
 }

@@ -1,9 +1,10 @@
 /** Decides what `known` excuses, for suites, single runs, attempts and `cluster()` alike. */
 import { doubtsOf, FINDING_CODES, isFinding, isFindingName, nameOfDoubt } from '../doubts/doubt.ts'
 import { unknownName } from '../nearest.ts'
+import type { Expectation } from '../scenario.ts'
 import type { Anomaly } from '../verdict.ts'
 import type { Grouped } from './anomaly-groups.ts'
-import { brokenIn } from './expectation.ts'
+import { brokenIn, unexpectedIn } from './expectation.ts'
 import { type CheckedRecord, openQuestions } from './open-questions.ts'
 import { isCovered, type JudgedRun, type KnownAnomalies } from './suite-result.ts'
 
@@ -18,6 +19,16 @@ export function hasOnlyKnown(
   const seen = [...broken, ...findings.map((each) => ({ name: nameOfDoubt(each) }))]
   const isDecided = whatIsUndecided(records, known, isCutShort).doubt === undefined
   return seen.length > 0 && seen.every((each) => isKnown(each, known)) && isDecided
+}
+
+/** Returns true if the record has a violation that neither `expect` nor `known` accepts, whatever else is undecided. */
+export function hasUnacceptedViolation(
+  record: Parameters<typeof brokenIn>[0],
+  expected: Expectation | undefined,
+  known: KnownAnomalies | undefined,
+): boolean {
+  if (expected !== undefined) return unexpectedIn(expected, [record]).length > 0
+  return brokenIn(record).some((each) => !isKnown(each, known))
 }
 
 /** Returns the list, for a caller that cannot look behind an anomaly. Throws UsageError if it names anything but findings. */

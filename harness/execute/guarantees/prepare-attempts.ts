@@ -34,7 +34,7 @@ import {
   type ScenarioOptions,
   versionOf,
 } from '../../scenario/scenario-options.ts'
-import { unfitOptionWarnings } from '../../scenario/unfit-options.ts'
+import { refuseUnfitOptions } from '../../scenario/unfit-options.ts'
 import { chooseForms, fullName, scenarioNamed } from './choose-forms.ts'
 import { backgroundWorkload, type Chosen, type FormSubject, neededBy, nodesFor } from './form-needs.ts'
 import { storedProject, systemOfProject } from './own-project.ts'
@@ -86,7 +86,7 @@ export function prepareAttempts(
       return isOptional ? { ...prepared, spec: { ...prepared.spec, isOptional } } : prepared
     }),
   )
-  for (const warning of unfitOptionWarnings(tested.system, { attached: tested.attached }, options)) onLeftOut?.(warning)
+  if (options.stored === undefined) refuseUnfitOptions(tested.system, { attached: tested.attached }, options)
   for (const { reason, ...each } of leftOut) {
     const name = fullName(each)
     onLeftOut?.(`${name} ${reason}, so it is left out`, { system: tested.system.name, name, reason })

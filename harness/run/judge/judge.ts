@@ -10,7 +10,7 @@ import type { History } from '../../core/history/history.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { CLOSING_CHECKER } from '../../core/results/closing.ts'
 import { SERVERS } from '../../core/results/exits.ts'
-import { expectableIn, isExpected } from '../../core/results/expectation.ts'
+import { meetsExpectation } from '../../core/results/expectation.ts'
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import {
   CIRCUMSTANCES,
@@ -160,5 +160,5 @@ export function notLive(reason: string): CheckResult {
 }
 
 function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
-  return isExpected(expected, verdict, expectableIn({ results }))
+  return meetsExpectation(expected, verdict, [{ results }])
 }

@@ -4,7 +4,7 @@
  */
 import type { InsideRecord } from '../../core/results/inside-record.ts'
 import { leadAnomaly, namingAnomaly } from '../../core/results/lead-anomaly.ts'
-import type { Anomaly, CheckResult } from '../../core/verdict.ts'
+import { type Anomaly, type CheckResult, namingOf } from '../../core/verdict.ts'
 
 const REGISTER_CHECKERS: readonly string[] = ['linearizability', 'acknowledged-writes']
 
@@ -18,7 +18,7 @@ export function withLostWrite(
     if (!ops.includes(lost.op) || (name !== 'stale-read' && name !== 'lost-write')) return anomaly
     const proved = { ...anomaly, ...(replicas && { replicas: { ...replicas, damage: 'lost' as const } }) }
     if (name === 'lost-write') return proved
-    return { ...proved, name: 'lost-write', formerName: name, sentence: `${sentence}; a write was lost: ${lost.proof}` }
+    return { ...proved, ...namingOf(anomaly, 'lost-write'), sentence: `${sentence}; a write was lost: ${lost.proof}` }
   }
   const named = results.map((result) => {
     if (!REGISTER_CHECKERS.includes(result.checker)) return result

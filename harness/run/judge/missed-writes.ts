@@ -11,7 +11,7 @@ import { damageOnReplicas, isLoss, type WriteDamage } from '../../core/results/m
 import type { RunRecord } from '../../core/results/record.ts'
 import { shownInTurn } from '../../core/results/shown-in-turn.ts'
 import { serverCount } from '../../core/roles.ts'
-import type { Anomaly, CheckResult } from '../../core/verdict.ts'
+import { type Anomaly, type CheckResult, namingOf } from '../../core/verdict.ts'
 import { type KeyWrite, KeyWrites } from './key-writes.ts'
 import { nodesOf, ReplicaAnswers, valueText, versionText } from './replica-answers.ts'
 
@@ -114,7 +114,7 @@ function namedAnomaly(anomaly: Anomaly, evidence: Evidence): Anomaly {
   return {
     ...anomaly,
     ...(miss && isOutdated(miss, whole) && { sentence: missText(anomaly.key, miss, whole) }),
-    ...(miss && isNewLoss && { name: nameOfLoss(miss.write), formerName: anomaly.name }),
+    ...(miss && isNewLoss && namingOf(anomaly, nameOfLoss(miss.write))),
     replicas,
   }
 }

@@ -1,5 +1,8 @@
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { main } from '../../../harness/cli/main.ts'
+import { run } from '../../../harness/index.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { guarantee, scenario, scenarios } from '../../../harness/vitest.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -23,28 +26,69 @@ it.each([
   ['explore --workers 1 --jobs 2', '--jobs takes one value'],
   ['run --dry-run --system etcd --nemesis risks --max-outage 5s', 'cannot obey --max-outage'],
   ['run --dry-run --system etcd --nemesis risks:safe --time 5s', 'cannot obey --time'],
+  [`${SERVERS} --image a`, '--image does not apply to a cluster that is'],
+  [`${SERVERS} --node-log 1m`, '--node-log does not apply'],
+  [`run --dry-run --same-image ${PIN}`, '--same-image does not apply to the simulator'],
 ])('ordeal %s is refused', async (line, why) => {
   expect(await refusalOf(line)).toEqual([2, expect.stringContaining(why)])
 })
 
 it.each([
-  [`${SERVERS} --image a --node-log 1m`, ['--image does not apply to a cluster that is', '--node-log does not apply']],
-  [SERVERS, []],
-  ['run --dry-run --system etcd --image a --node-log 1m', []],
-  [`run --time 1s --rate 10 --nemesis none --same-image ${PIN}`, ['--same-image does not apply to the simulator']],
-  [
-    'guarantees leader-crash-after-commit:small --system raft-kv --seed 1 --power-loss',
-    ['--power-loss does not apply'],
-  ],
-])('ordeal %s warns of %j', async (line, warnings) => {
-  const { stderr } = await ordealHere([...line.split(' '), '--out', temporaryFolder()])
-  expect(stderr.match(/^warning: .*/gm) ?? []).toEqual(warnings.map((text) => expect.stringContaining(text)))
+  'run --dry-run --dry-run --seed 1 --seed 1 --set reads=serializable --set pre-vote=off',
+  SERVERS,
+  'run --dry-run --system etcd --image a --node-log 1m',
+  'guarantees leader-crash-after-commit:small --system raft-kv --seed 1 --power-loss',
+])('ordeal %s is obeyed', async (line) => {
+  const { exitCode, stderr } = await ordealHere([...line.split(' '), '--out', temporaryFolder()])
+  expect([exitCode, stderr.match(/^warning: .*/gm)]).toEqual([0, null])
 })
 
-it('a suite warns of an option that applies to none of its cells', () => {
-  const warnings = (...include) => expandSuite({ maxOutage: '1s', seeds: 1, include }).warnings
-  expect(warnings({ campaign: true })).toEqual([expect.stringContaining('maxOutage')])
-  expect(warnings({ campaign: true }, { nemesis: 'kill' })).toEqual([])
+describe('--skip-fault', () => {
+  const YAML = '- { at: 1s, kill: n1, for: 1s }\n- { wait: 1s }\n- { elect: n2 }\n'
+  const CODE = `import { plan } from 'ordeal'
+export default plan(function* (t) {
+  const { timeNs } = yield* t.kill('n1', { for: '1s' })
+  if (timeNs === 123) yield* t.pause('n2', { for: '1s' })
+})`
+
+  it.each([
+    ['plan.yaml', 'plan.yaml:1', 0],
+    ['plan.yaml', 'plann.yaml:1', 2],
+    ['plan.yaml', 'plan.yaml:2', 2],
+    ['plan.yaml', 'plan.yaml:3', 2],
+    ['plan.ts', 'plan.ts:3', 0],
+    ['plan.ts', 'plan.ts:4', 0],
+    ['plan.ts', 'plan.ts:5', 2],
+  ])('with %s and the value %s exits with %i', async (name, line, exitCode) => {
+    const cwd = temporaryFolder()
+    writeFileSync(join(cwd, name), name.endsWith('.ts') ? CODE : YAML)
+    const ended = await ordealHere(['run', '--dry-run', '--nemesis', join(cwd, name), '--skip-fault', line])
+    expect([ended.exitCode, ended.stderr.includes(`Valid values: ${name}:`)]).toEqual([exitCode, exitCode === 2])
+  })
+})
+
+describe('a suite', () => {
+  const cellsOf = (...include) => expandSuite({ maxOutage: '1s', seeds: 1, include }).cells
+
+  it('refuses an option that applies to none of its cells', () => {
+    expect(() => cellsOf({ campaign: true })).toThrow('maxOutage applies to no cell')
+    expect(() => cellsOf({ nemesis: 'risks' })).toThrow('maxOutage applies to no cell')
+  })
+
+  it('gives an option only to the cells that can obey it', () => {
+    const cells = cellsOf({ campaign: true }, { nemesis: 'risks' }, { nemesis: 'kill' })
+    expect(cells.map(({ options }) => options.maxOutage)).toEqual([undefined, undefined, '1s'])
+  })
+})
+
+it('run() refuses an option that it would not obey', async () => {
+  const options = { system: 'etcd', nemesis: 'risks', maxOutage: '5s', out: temporaryFolder() }
+  await expect(run(options)).rejects.toThrow('cannot obey --max-outage')
+})
+
+it('vitest refuses a budget and a timeout, which it would not obey', () => {
+  expect(() => scenarios('x', { budget: '1m' })).toThrow('takes no budget')
+  expect(() => scenario('x', {}, 1000)).toThrow('takes only a name and options')
 })
 
 it.each([scenario, scenarios, guarantee])('%o refuses a test body', (declare) => {
