@@ -11,7 +11,7 @@ const drop = (grudge) => ({ port: 'links', do: 'drop', fault: 0, grudge })
 const skew = (nodes) => ({ port: 'wall-clock', do: 'set', fault: 0, nodes, skew: {} })
 
 describe('the nodes that a fault hits', () => {
-  test.each(BUILT_IN_FAMILIES)('are the chosen ones for $type, so that seeds keep their histories', (family) => {
+  test.each(BUILT_IN_FAMILIES)('are the chosen ones for $type', (family) => {
     let tried = 0
     for (let count = family.minNodes ?? 1; count <= 7; count++) {
       for (const target of [...targetsOf(family), ...(family.inTurns ?? [])]) {

@@ -28,7 +28,7 @@ import { BESIDE_RUNS, LATEST_LINK, refuseForeignFiles } from './own-files.ts'
 import { storeError } from './store-error.ts'
 
 export const HISTORY_FILE = 'history.jsonl'
-/** What follows the first final reads continues the history in this file, so that a seed keeps its history.jsonl. */
+/** The epilogue continues the history in this file, so that history.jsonl ends with the final reads, as other checkers expect. */
 export const CLOSING_FILE = 'closing.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 /** An attempt of a directed scenario has this file in place of scenario.json. */

@@ -54,9 +54,8 @@ it.each([
   const { facts } = checksOf(judged)
   const kinds = kindsOf(withHiddenAnomalies(recordOf(judged), facts, () => judged.evidence.history))
   expect([kinds.includes('stale-read'), kinds.includes('lost-write')]).toEqual([true, isLost])
-  // The seed keeps its history, unless the closing reads change its result.
   const rounds = [...judged.evidence.history.ops()].filter(({ value }) => value?.phase === 'final')
-  expect(rounds).toHaveLength(isLost ? 2 : 1)
+  expect(rounds).toHaveLength(2)
 })
 
 it('a scenario with known stale reads passes although its closing read is stale', async () => {
