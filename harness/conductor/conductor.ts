@@ -84,8 +84,7 @@ export class Conductor {
     else if (event.type === 'fault')
       this.#record<FaultOp>({ process: 'nemesis', type: 'info', f: event.family, value: event.value })
     else if (event.type === 'nemesis-done') this.#nemesisDone()
-    // A timer may fire early, so forget the wake-up time: a generator that is still pending must be able to request it
-    // again.
+    // A timer may fire early, so forget the wake-up time: a generator that is still pending must be able to request it again.
     else this.#wakeAtNs = undefined
     // An acknowledgement frees no worker, so no generator needs to be asked.
     if (!this.#finished && event.type !== 'acknowledged') this.#proceed()
@@ -120,10 +119,7 @@ export class Conductor {
     )
   }
 
-  /**
-   * Starts every operation that can start now. Moves to the next phase when the generator is done and all workers are
-   * free.
-   */
+  /** Starts every operation that can start now. Moves to the next phase when the generator is done and all workers are free. */
   #proceed(): void {
     for (;;) {
       const generator = this.#generators[0]

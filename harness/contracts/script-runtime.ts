@@ -54,6 +54,8 @@ export interface ScriptRuntime {
   runUntil(isOver: () => boolean): Awaitable<void>
   /** Sends an operation, and calls `done` once when it completes. The returned function waits for that completion. */
   invoke(call: Call, done: (completion: Completion) => void): () => Awaitable<void>
+  /** Replaces the idle clients, whose connections may still reach a deposed primary. Simulated requests have no connections. */
+  renewClients?(): void
   /** Sends the request to all these nodes at once, and returns for each node whether it answered with ok. */
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): Awaitable<readonly boolean[]>
   /**

@@ -113,6 +113,7 @@ it('rechecking the results of a run gives one outcome for each violated key', ()
 it('the checkers for durability, brokers, elections, watches and outages each have a recheck', () => {
   expect(CHECKERS.flatMap(({ name, twin }) => (twin === undefined ? [] : [name]))).toEqual([
     'durable-writes',
+    'written-values',
     'total-queue',
     'queue-order',
     'pubsub',

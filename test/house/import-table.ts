@@ -87,6 +87,7 @@ export const IMPORT_TABLE: { readonly [folder: string]: readonly string[] } = {
     ...BASE,
     'nemesis/families/',
     'nemesis/tasks/',
+    'checkers/',
     ...harness('conductor/', 'generator/', 'observers/', 'run/', 'workloads/'),
     'node:zlib',
   ],

@@ -117,6 +117,10 @@ export class ContainerRuntime implements ScriptRuntime {
     return () => invoking
   }
 
+  renewClients(): void {
+    this.#clients.renewIdle()
+  }
+
   /** Tracks background work, so that `close` waits for it and `run` throws its error. */
   #track(work: Promise<void>): Promise<void> {
     const tracked: Promise<void> = work

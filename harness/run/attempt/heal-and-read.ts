@@ -75,6 +75,7 @@ export function* healAndRead(
   // a violation by themselves.
   if (isHealed) {
     onStep?.('the closing reads')
+    runtime.renewClients?.()
     if (load !== undefined) yield* load.finalReads()
     const closing = closingOf(parts, canRead ? conductor.keys : [], {
       nodes: nodesOfScript(parts, verbs.commands.members),

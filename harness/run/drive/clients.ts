@@ -63,6 +63,14 @@ export class Clients {
     }
   }
 
+  /** Replaces the idle clients of each node by one that has had no connection so far. */
+  renewIdle(): void {
+    for (const [node, idle] of this.#idle) {
+      for (const client of idle.splice(0)) void this.#discard(client)
+      idle.push(asRenewal(() => this.#cluster.open(node)))
+    }
+  }
+
   async close(): Promise<void> {
     for (const { client } of this.#sessions.values()) void this.#discard(client)
     for (const client of [...this.#idle.values()].flat()) void this.#discard(client)

@@ -1,4 +1,6 @@
 /** Offers a sick store to ordeal, as a simulated system or as a stand-in for real servers. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 import { modelPorts } from '../model-ports.ts'
 import { MODELS } from './models.ts'
@@ -64,7 +66,12 @@ export function sickServers(store) {
     ports: { names: ports.names, perform, measure: async (check) => ports.measure(check) },
     open,
     ready: nothing,
-    saveLogs: nothing,
+    async saveLogs(directory) {
+      for (const node of nodes) {
+        mkdirSync(join(directory, node), { recursive: true })
+        writeFileSync(join(directory, node, 'server.log'), '')
+      }
+    },
     stop: nothing,
   }
 }

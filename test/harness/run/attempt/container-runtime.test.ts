@@ -3,7 +3,7 @@ import { ScriptConductor } from '../../../../harness/conductor/script-conductor.
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
 import { verbsFor } from '../../../../harness/contracts/plan.ts'
-import { ANY_CLIENT, type Script } from '../../../../harness/contracts/script.ts'
+import { ANY_CLIENT, ANY_CLIENT, type Script } from '../../../../harness/contracts/script.ts'
 import {
   begin,
   finish,
@@ -257,6 +257,22 @@ describe('the script runtime for containers', () => {
     }
     await runtime.close()
     expect([...open, cluster.opened()]).toEqual([1, 1, 2, 2, 0])
+  })
+
+  it('uses no earlier idle client after a renewal', async () => {
+    let opened = 0
+    const open = () => {
+      const value = ++opened
+      return { invoke: async () => ({ type: 'ok', value }), close: async () => {} }
+    }
+    const runtime = new ContainerRuntime({ ...scriptCluster(3), open }, () => 0, new AbortController().signal)
+    const answers = []
+    const call = { node: 'n1', request: WRITE, deadlineMs: 1_000, client: ANY_CLIENT }
+    for (const renews of [false, false, true]) {
+      if (renews) runtime.renewClients()
+      await runtime.invoke(call, ({ value }) => answers.push(value))()
+    }
+    expect(answers).toEqual([1, 1, 2])
   })
 
   it('stops waiting for a step when the attempt is interrupted', async () => {
