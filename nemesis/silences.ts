@@ -9,8 +9,12 @@ import type { Fault } from '../harness/core/faults/fault.ts'
  */
 export function silencesLeader(family: FaultFamily, fault: Fault, leader: string, nodes: readonly string[]): boolean {
   const usual = { ...fault, parameters: { ...fault.parameters, ...family.planDefaults?.({}) } }
-  const steps = family.apply({ id: 0, fault: usual, hit: [leader], nodes })
-  return isLeftDown(steps, leader) || isUnheard(steps, leader, nodes)
+  return silencedBy(family.apply({ id: 0, fault: usual, hit: [leader], nodes }), nodes).includes(leader)
+}
+
+/** Returns the nodes that these steps of one fault leave stopped, paused or unable to send to a majority. */
+export function silencedBy(steps: readonly FaultStep[], nodes: readonly string[]): readonly string[] {
+  return nodes.filter((node) => isLeftDown(steps, node) || isUnheard(steps, node, nodes))
 }
 
 export function isLeftDead(steps: readonly FaultStep[], node: string): boolean {

@@ -107,7 +107,8 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const { isLeaderInferred } = seen.circumstances
   const { hasLeader, failsOver } = leaderFactsOf(subject, seen.reportsLeader)
   const led = { leaders: hasLeader ? leaders.leaders : undefined, isLeaderInferred, failsOver }
-  const { effort, results: doubts } = effortOf({ ...seen, ...led, scenario, history })
+  const tried = effortOf({ ...seen, ...led, faultMs: subject.system?.faultMs, scenario, history })
+  const { effort, results: doubts } = tried
   const isStopped = early?.sighting !== undefined
   const ended = { history, faults: faultSummaries(history), checked, isStopped }
   const observed = observations.map((each) => each.conclude(ended))
@@ -130,7 +131,9 @@ function conclude(subject: Subject, history: History, seen: SeenLive, checked: r
   const warnings = [...idleCutWarnings(ended.faults), ...[...observed, seen].flatMap(({ warnings = [] }) => warnings)]
   const notChecked = [
     ...untestedSettings(subject, readBack, ended.faults),
-    ...[seen.circumstances, seen.servers, ...observed].flatMap((each) => each?.notChecked ?? []),
+    ...[isStopped ? undefined : tried, seen.circumstances, seen.servers, ...observed].flatMap(
+      (each) => each?.notChecked ?? [],
+    ),
   ]
   const fields: Partial<RunCircumstances> = {
     ...(exits.length > 0 && { exits }),

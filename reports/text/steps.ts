@@ -8,7 +8,7 @@ import { clipped, visibleLine } from '../visible.ts'
 const DID = { inject: 'fault began', heal: 'fault ended', trigger: 'the plan saw the event it waited for' }
 /** If the list cannot show all plan steps, it keeps this many of the most delayed steps, and fills the rest from the start. */
 const MOST_LATE = 3
-/** A fault that took this long to inject may have struck well after the time in the list. */
+/** A fault that took this long to inject or to heal may have begun or ended well after the time in the list. */
 const SLOW_NS = 1e9
 
 /**
@@ -61,5 +61,5 @@ function linesOf(steps: readonly StepRecord[], width: number): readonly string[]
 }
 
 function slowness({ did, beganNs, doneNs }: StepRecord): readonly string[] {
-  return did === 'inject' && doneNs - beganNs >= SLOW_NS ? [`took until ${seconds(doneNs)}`] : []
+  return did !== 'trigger' && doneNs - beganNs >= SLOW_NS ? [`took until ${seconds(doneNs)}`] : []
 }

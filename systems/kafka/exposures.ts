@@ -9,15 +9,21 @@ const HAS_RECORDS = 'when: { operation: { f: send, key: k0, type: ok, nth: 20 } 
 
 const steps = (...all: string[]) => `[${all.map((step) => `{ ${step} }`).join(', ')}]`
 
+const UNTIL_FAILOVER = 'when: new-leader, within: 2m, after: 1s, heal: all'
+
 /** A leader that is cut off still acknowledges records, which its successor then lacks. */
 export const DEPOSED_LEADER: Exposure = {
   ...LOSS,
-  nemesis: steps(`${HAS_RECORDS}, isolate: leader`, 'when: new-leader, within: 2m, after: 1s, heal: all'),
+  nemesis: steps(`${HAS_RECORDS}, isolate: leader`, UNTIL_FAILOVER),
   faults: INTERRUPTIONS,
 }
 
 /** With acks=0 no send succeeds, so no checker can call a missing record lost. */
-export const UNACKNOWLEDGED: Exposure = { ...LOSS, nemesis: steps('at: 4s, isolate: leader, for: 5s'), faults: [] }
+export const UNACKNOWLEDGED: Exposure = {
+  ...LOSS,
+  nemesis: steps('at: 4s, isolate: leader', UNTIL_FAILOVER),
+  faults: [],
+}
 
 /** The leader loses its latest writes. After a wipe, a log with one replica would get no leader, and could not be read. */
 export const LOST_WRITES: Exposure = {

@@ -4,7 +4,8 @@
  */
 
 import { cut } from '../../../nemesis/families/cut.ts'
-import { silencesLeader } from '../../../nemesis/silences.ts'
+import { PLAN_TARGET } from '../../../nemesis/interpreter/node-choice.ts'
+import { silencedBy, silencesLeader } from '../../../nemesis/silences.ts'
 import { largestMinority } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import { takesOut } from '../../contracts/takes-out.ts'
@@ -24,6 +25,8 @@ import { faultSummaries } from './summary.ts'
 
 /** A system may elect only after the heal. A new leader still counts as a failover if it is seen within this time after clients are served again. */
 const LATE_FAILOVER_NS = 5_000_000_000
+/** A plan that takes the leader out for this long means to test a failover. A shorter fault may be meant to end before an election. */
+const PLANNED_FAILOVER_MS = 5_000
 
 export type Tried = Requested & {
   readonly history: History
@@ -32,11 +35,13 @@ export type Tried = Requested & {
   readonly leaders: readonly LeaderSeen[] | undefined
   readonly isLeaderInferred?: true | undefined
   readonly failsOver: boolean
+  /** The length that a fault needs on this system, if it declares one. */
+  readonly faultMs?: number | undefined
   readonly restarts: Restarts
 }
 
 /** The time span of a fault that was confirmed to have taken effect. */
-type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'chosen'> & {
+type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'chosen' | 'flapNs'> & {
   /** When the injection began. A new leader may be elected before the engine confirms a kill. */
   readonly injectedNs: number
   readonly fromNs: number
@@ -46,8 +51,17 @@ type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'cho
   readonly takesNodesOut: boolean
 }
 
+/** A fault that took out the node that led. */
+type OnLeader = Span & { readonly leader: string }
+
+type Conclusion = {
+  readonly effort?: Effort
+  readonly results: readonly CheckResult[]
+  readonly notChecked?: readonly string[]
+}
+
 /** Counts failovers, restarts and successful operations under faults, if any. Adds an unknown verdict if the run tested too little. */
-export function effortOf(tried: Tried): { readonly effort?: Effort; readonly results: readonly CheckResult[] } {
+export function effortOf(tried: Tried): Conclusion {
   const { history, leaders, restarts } = tried
   const spans = spansOf(tried)
   const missing = missedFaults(tried, faultSummaries(history))
@@ -57,8 +71,9 @@ export function effortOf(tried: Tried): { readonly effort?: Effort; readonly res
     ...(leaders && { failovers: failoversOf(leaders, servedAfter(history, spans)) }),
     restarts: restarts.count,
   }
-  const doubts = [...missing, ...failoverDoubts(tried, spans), ...missedServers(tried, spans)]
-  return { effort, results: unknownFor(doubts) }
+  const drawn = failoverDoubts(tried, spans)
+  const { doubts = drawn, notChecked = [] } = drawn.length === 0 ? plannedFailovers(tried, spans) : {}
+  return { effort, results: unknownFor([...missing, ...doubts, ...missedServers(tried, spans)]), notChecked }
 }
 
 function unknownFor(doubts: readonly Doubt[]): readonly CheckResult[] {
@@ -149,7 +164,7 @@ function missedServers({ scenario, families }: Tried, spans: readonly Span[]): D
 
 /** The user who aims at the leader means to test a failover, so a run without one has missed its purpose. */
 function failoverDoubts(tried: Tried, spans: readonly Span[]): Doubt[] {
-  const { scenario, families, leaders = [], failsOver } = tried
+  const { scenario, families } = tried
   const drawn = drawnFaults(tried)
   const nodes = nodesOfScenario(scenario)
   const aimed = spans.flatMap((span) => {
@@ -159,40 +174,78 @@ function failoverDoubts(tried: Tried, spans: readonly Span[]): Doubt[] {
     if (span.target !== 'leader' || !drawn.includes(`${type}:leader`) || !family || !leader) return []
     return silencesLeader(family, { type, target: 'leader', parameters }, leader, nodes) ? { ...span, leader } : []
   })
-  const leavesMajority = ({ fromNs, toNs }: Span): boolean => {
-    const beside = spans.filter((other) => other.takesNodesOut && other.fromNs <= toNs && other.toNs >= fromNs)
-    const isOut = (node: string) => beside.some((other) => other.nodes.includes(node))
-    return quorumGroups(nodes, scenario.roles).every(
-      (group) => group.filter(isOut).length <= Math.max(1, largestMinority(group.length)),
-    )
-  }
-  // An election at the start, before the first fault, tested nothing.
-  const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.injectedNs ?? 0)).map((seen) => seen.leader)
-  const [leader, ...others] = new Set([...aimed.map((span) => span.leader), ...later])
-  if (!failsOver || others.length > 0 || !aimed.some(leavesMajority)) return []
-  const longest = aimed.reduce((most, { fromNs, toNs }) => Math.max(most, toNs - fromNs), 0) / 1e9
-  const seconds = Math.max(15, Math.ceil(longest / 5) * 10)
+  if (!missesFailover(tried, spans, aimed)) return []
+  const seconds = Math.max(15, Math.ceil(longestOf(aimed) / 5) * 10)
   const turns = Math.max(2, scenario.nemeses.length)
   const advice =
     scenario.nemeses.length === 0
       ? 'with a longer `for`. If the plan need not force a failover, delete its line `drawn`'
       : `for example with --fault-time ${seconds}s --time ${(turns + 1) * (seconds + 10)}s`
-  if (tried.isLeaderInferred)
-    return [
-      because(
-        'no-failover',
-        `no failover was seen: ${leader}, the inferred leader, was taken out for up to ${longest.toFixed(1)} s, and the traffic showed no successor`,
-        `Define the system with leaderSeenBy, or let faults outlast the election, ${advice}`,
-      ),
-    ]
-  return [
-    because(
+  return [noFailover(tried, aimed, advice)]
+}
+
+/** A plan may name the leader in many ways, so this looks at who led when each of its faults began. */
+function plannedFailovers(tried: Tried, spans: readonly Span[]): { doubts?: Doubt[]; notChecked?: string[] } {
+  const { leaders = [], faultMs = PLANNED_FAILOVER_MS } = tried
+  const plans = tried.plans?.plans ?? []
+  const isGenerated = plans.some((plan) => plan.isAimed ?? plan.crashPoints ?? plan.sweep ?? plan.serviceSteps)
+  if (plans.length === 0 || isGenerated) return {}
+  const found = spans.map((span) => ({ span, silenced: silencedByPlan(tried, span) }))
+  const aimed = found.flatMap(({ span, silenced }) => {
+    // A fault at the very start may come before the first sample.
+    const seen = leaders.findLast(({ timeNs }) => timeNs <= span.injectedNs) ?? leaders[0]
+    return seen && seen.timeNs <= span.toNs && silenced.includes(seen.leader) ? { ...span, leader: seen.leader } : []
+  })
+  // A cut lists the nodes of both sides, although the larger side can still elect.
+  const outs = found.map(({ span, silenced }) => (silenced.length > 0 ? { ...span, nodes: silenced } : span))
+  if (!missesFailover(tried, outs, aimed)) return {}
+  const doubt = noFailover(tried, aimed, 'with a longer `for`, and begin them once the replicas are ready')
+  const long = aimed.filter((span) => Math.round((span.countsUntilNs - span.injectedNs) / 1e9) * 1e3 >= faultMs)
+  return missesFailover(tried, outs, long) ? { doubts: [doubt] } : { notChecked: [`In this plan, ${doubt.sentence}.`] }
+}
+
+function silencedByPlan({ scenario, families }: Tried, span: Span): readonly string[] {
+  const { type, target, flapNs, parameters = {}, nodes: hit, chosen = hit } = span
+  const family = [...families, cut].find((each) => each.type === type)
+  if (target !== PLAN_TARGET || flapNs !== undefined || family === undefined) return []
+  const nodes = nodesOfScenario(scenario)
+  return silencedBy(family.apply({ id: 0, fault: { type, target: 'one', parameters }, hit: chosen, nodes }), nodes)
+}
+
+/** Returns true if no other node was seen to lead since the first of the `aimed` faults, although one of them left a majority. */
+function missesFailover(tried: Tried, spans: readonly Span[], aimed: readonly OnLeader[]): boolean {
+  const { scenario, leaders = [], failsOver } = tried
+  const leavesMajority = ({ fromNs, toNs }: Span): boolean => {
+    const beside = spans.filter((other) => other.takesNodesOut && other.fromNs <= toNs && other.toNs >= fromNs)
+    const isOut = (node: string) => beside.some((other) => other.nodes.includes(node))
+    return quorumGroups(nodesOfScenario(scenario), scenario.roles).every(
+      (group) => group.filter(isOut).length <= Math.max(1, largestMinority(group.length)),
+    )
+  }
+  // An election at the start, before the first fault, tested nothing.
+  const later = leaders.filter(({ timeNs }) => timeNs > (aimed[0]?.injectedNs ?? 0))
+  const seen = new Set([...aimed, ...later].map(({ leader }) => leader))
+  return failsOver && seen.size === 1 && aimed.some(leavesMajority)
+}
+
+/** Returns the length of the longest fault in seconds. */
+function longestOf(spans: readonly Span[]): number {
+  return spans.reduce((most, { fromNs, toNs }) => Math.max(most, toNs - fromNs), 0) / 1e9
+}
+
+function noFailover({ scenario, isLeaderInferred }: Tried, aimed: readonly OnLeader[], advice: string): Doubt {
+  const [leader, out] = [aimed[0]?.leader, `was taken out for up to ${longestOf(aimed).toFixed(1)} s`]
+  if (isLeaderInferred)
+    return because(
       'no-failover',
-      `no failover was tested: ${leader} was taken out for up to ${longest.toFixed(1)} s, and no other node was seen to take over`,
-      `Let faults outlast the election, ${advice}` +
-        (scenario.plugins === undefined
-          ? ''
-          : '. If no node ever takes over, put failsOver: false into the definition'),
-    ),
-  ]
+      `no failover was seen: ${leader}, the inferred leader, ${out}, and the traffic showed no successor`,
+      `Define the system with leaderSeenBy, or let faults outlast the election, ${advice}`,
+    )
+  const orElse =
+    scenario.plugins === undefined ? '' : '. If no node ever takes over, put failsOver: false into the definition'
+  return because(
+    'no-failover',
+    `no failover was tested: ${leader} ${out}, and no other node was seen to take over`,
+    `Let faults outlast the election, ${advice}${orElse}`,
+  )
 }

@@ -19,9 +19,9 @@ function tried({
 }) {
   const ofNemesis = (at, f, value) => ({ time: at * S, process: 'nemesis', type: 'info', f, value })
   const ops = [
-    ...faults.flatMap(([f, target, nodes, from, to, detail = null], fault) =>
-      Object.entries({ applied: from, verified: from, healed: to }).map(([phase, at]) =>
-        ofNemesis(at, f, { fault, phase, target, nodes, detail }),
+    ...faults.flatMap(([f, target, nodes, from, to, detail = null, parameters = {}], fault) =>
+      Object.entries({ planned: from, applied: from, verified: from, healed: to }).map(([phase, at]) =>
+        ofNemesis(at, f, { fault, phase, target, nodes, detail: phase === 'planned' ? parameters : detail }),
       ),
     ),
     ofNemesis(100, 'phase', { phase: 'final' }),
@@ -32,7 +32,7 @@ function tried({
   ]
   const builder = new HistoryBuilder()
   for (const [index, op] of ops.sort((a, b) => a.time - b.time).entries()) builder.add({ index, ...op })
-  const { effort, results } = effortOf({
+  const { effort, results, notChecked } = effortOf({
     scenario: { ...SCENARIO, nodes: 3, timeMs: 99_000, nemeses, roles, attached },
     history: builder.finish(),
     families: FAULT_FAMILIES,
@@ -41,7 +41,7 @@ function tried({
     restarts: new Restarts(),
     ...more,
   })
-  return { ...effort, doubt: results[0]?.reason }
+  return { ...effort, doubt: results[0]?.reason, note: notChecked?.[0] }
 }
 
 const kill = (from, to, target = 'one', node = 'n1') => ['kill', target, [node], from, to]
@@ -165,5 +165,48 @@ describe('a kill of a service that may be unrelated', () => {
     expect(tried({ roles, attached, faults: [...faults, kill(30, 40, 'one', 'n2')] }).doubt).toBeUndefined()
     const named = faults.map((fault) => fault.with(1, 'mail'))
     expect(tried({ roles, attached, faults: named, nemeses: [{ family: 'kill', role: 'mail' }] }).doubt).toBeUndefined()
+  })
+})
+
+describe('a plan that takes out the leader', () => {
+  const planned = (faults, more) => {
+    const { doubt, note } = tried({ faults, nemeses: [], plans: { plans: [{ name: 'mine' }] }, ...more })
+    return { doubt, note }
+  }
+  const isolate = (node, to, direction = 'both') => ['partition', 'plan', [node], 10, to, null, { direction }]
+  const sides = { from: ['n1'], to: ['n2', 'n3'], oneWay: false }
+
+  it.each([
+    ['a partition', isolate('n1', 15)],
+    ['a cut', ['cut', 'plan', ['n1', 'n2', 'n3'], 10, 15, null, sides]],
+    ['a kill', kill(10, 15, 'plan')],
+  ])('is unknown if nobody takes over during 5 s of %s', (_, fault) => {
+    expect(planned([fault]).doubt).toContain('no failover was tested: n1 was taken out for up to 5.0 s')
+  })
+
+  it('passes with a note if the fault is too short for an election', () => {
+    const noted = { note: expect.stringContaining('no failover was tested') }
+    expect(planned([isolate('n1', 11)])).toEqual(noted)
+    expect(planned([isolate('n1', 15)], { faultMs: 12_000 })).toEqual(noted)
+  })
+
+  it.each([
+    [
+      'another node takes over',
+      [isolate('n1', 20)],
+      {
+        leaders: [
+          [0, 'n1'],
+          [12, 'n2'],
+        ],
+      },
+    ],
+    ['it hits a follower', [isolate('n2', 20)]],
+    ['the leader can still send', [isolate('n1', 20, 'inbound')]],
+    ['no majority is left', [isolate('n1', 20), kill(10, 20, 'plan', 'n2')]],
+    ['the system has no failover', [isolate('n1', 20)], { failsOver: false }],
+    ['ordeal has generated it', [isolate('n1', 20)], { plans: { plans: [{ isAimed: true }] } }],
+  ])('is not blamed if %s', (_, faults, more) => {
+    expect(planned(faults, more)).toEqual({})
   })
 })
