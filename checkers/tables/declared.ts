@@ -1,6 +1,6 @@
 /** Declares the anomalies of the checker `tables`, each with an example and a near miss. */
 import type { DeclaredAnomalies, SampleHistory, SampleOperation } from '../../harness/contracts/checker.ts'
-import { PUT, PUT_ATOMICALLY, READ_TABLE, STUCK_NS, type TableRow } from '../../harness/core/tables.ts'
+import { PUT, PUT_ATOMICALLY, READ_TABLE, STUCK_NS, type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
 
 const END = 9
 
@@ -54,7 +54,10 @@ export const TABLE_ANOMALIES: DeclaredAnomalies = {
   },
   'garbage-read': {
     meaning: 'a table has a value that nobody had written to that key',
-    samples: [{ invalid: sample([], [1, 12, 2]), valid: sample([put(12, 'info')], [1, 12, 2]) }],
+    samples: [
+      { invalid: sample([], [1, 12, 2]), valid: sample([put(12, 'info')], [1, 12, 2]) },
+      { invalid: sample([], [1, UNREADABLE, 1]), valid: sample([], [1, 11, 1]) },
+    ],
   },
   duplicate: {
     meaning: 'an acknowledged value is stored once more, and replaces a newer one',

@@ -1,6 +1,6 @@
 /** Words what is wrong with a key of a table. */
 import { listed } from '../../harness/core/listed.ts'
-import type { TableRow } from '../../harness/core/tables.ts'
+import { type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
 import type { FinalReads, TableRead } from './table-history.ts'
 import type { WrongKey } from './wrong-keys.ts'
 
@@ -11,6 +11,7 @@ export function sentenceOf(wrong: WrongKey, count: number, finals: readonly Fina
 }
 
 function whatIsWrong({ name, key, read, row, shown, due, other }: WrongKey): string {
+  if (key === UNREADABLE) return `${read.replica} has a record at offset ${row?.[2]} whose key no client can have sent`
   const state = `${read.replica} has ${valueText(row)} for key ${key}`
   if (name === 'garbage-read') return `${state}, which nobody had written to that key`
   if (name === 'aborted-read')
@@ -36,5 +37,6 @@ function rowOf({ rows }: TableRead, key: number): TableRow | undefined {
 }
 
 function valueText(row: TableRow | undefined): string {
-  return row === undefined ? 'no value' : `the value ${row[1]} (offset ${row[2]})`
+  if (row === undefined) return 'no value'
+  return `${row[1] === UNREADABLE ? 'unreadable bytes' : `the value ${row[1]}`} (offset ${row[2]})`
 }

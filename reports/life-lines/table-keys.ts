@@ -8,6 +8,7 @@ import {
   READ_TABLE,
   type Table,
   type TableTransaction,
+  UNREADABLE,
 } from '../../harness/core/tables.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { counted } from '../format.ts'
@@ -18,7 +19,7 @@ import { latestWrites, stateStep, writeStep } from './state-steps.ts'
 /** `witness` has the invocations of the anomaly's operations. */
 export function tableKeyLine(history: History, anomaly: Anomaly, witness: ReadonlySet<number>): LifeLine | undefined {
   const { tableKey: key, key: log = '' } = anomaly
-  if (key === undefined) return undefined
+  if (key === undefined || key === UNREADABLE) return undefined
   const writes: LifeStep[] = []
   const reads: LifeStep[] = []
   for (const operation of operationsNamed(history, [PUT, PUT_ATOMICALLY, READ_TABLE])) {
@@ -50,6 +51,7 @@ function writeSteps(write: LifeOperation, key: number): readonly LifeStep[] {
 function stateText({ value }: LifeOperation, key: number): string {
   const { replica, rows, next, end } = value as Table
   const row = rows.find(([each]) => each === key)
-  const found = row === undefined ? 'no value' : `${row[1]}, from offset ${row[2]}`
+  const found =
+    row === undefined ? 'no value' : `${row[1] === UNREADABLE ? 'unreadable bytes' : row[1]}, from offset ${row[2]}`
   return `${named(replica)} has ${found}${next < end ? `, but serves only up to offset ${next} of ${end}` : ''}`
 }

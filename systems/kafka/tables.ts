@@ -1,7 +1,7 @@
 /** Reads a compacted topic as a table, and makes a replica its leader. */
 import type { KafkaRecord } from '@platformatic/kafka'
 import { until } from '../../harness/contracts/until.ts'
-import type { Table, TableRow } from '../../harness/core/tables.ts'
+import { type Table, type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
 import { idAt, nameOf } from './access.ts'
 import { electLeaderOf } from './admin/requests.ts'
 import { EARLIEST, offsetAt } from './offsets.ts'
@@ -21,9 +21,7 @@ export async function readTable(session: ProducerSession, target: string, log: s
   for (let offset = await offsetAt(connection, partition, EARLIEST); ; ) {
     const answer = await fetchFrom(connection, { log, partition: PARTITION, offset, readCommitted: true })
     const { next, records: found } = recordsFrom(offset, answer, (record) => record)
-    for (const [at, { key, value }] of found)
-      if (value === null) rows.delete(numberIn(key))
-      else rows.set(numberIn(key), [numberIn(key), numberIn(value), at])
+    for (const [at, record] of found) applyRecord(rows, at, record)
     records += found.length
     if (next === offset || next >= answer.lastStableOffset) {
       const sorted = [...rows.values()].sort(([a], [b]) => a - b)
@@ -33,9 +31,21 @@ export async function readTable(session: ProducerSession, target: string, log: s
   }
 }
 
-/** Bytes that no client can have sent become NaN, which breaks the schema. */
+/** A corrupt record stays in the table, because a later record of its key would otherwise hide it from the checker. */
+export function applyRecord(
+  rows: Map<number, TableRow>,
+  offset: number,
+  record: Pick<KafkaRecord, 'key' | 'value'>,
+): void {
+  const key = numberIn(record.key)
+  if (rows.get(key)?.[1] === UNREADABLE) return
+  if (key === UNREADABLE) rows.set(key, [key, UNREADABLE, offset])
+  else if (record.value === null) rows.delete(key)
+  else rows.set(key, [key, numberIn(record.value), offset])
+}
+
 function numberIn(bytes: KafkaRecord['key']): number {
-  return /^\d+$/.test(String(bytes)) ? Number(String(bytes)) : Number.NaN
+  return /^(0|[1-9]\d{0,14})$/.test(String(bytes)) ? Number(String(bytes)) : UNREADABLE
 }
 
 /** Makes the node at `target` the preferred leader of this topic alone, and has it elected. It resolves with false if it has no replica. */

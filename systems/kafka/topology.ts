@@ -90,6 +90,8 @@ async function read(call: Call): Promise<Json> {
   for (let offset = 0; offset <= end; ) {
     const { next, records } = recordsFrom(offset, await session.fetch(topic, offset), ({ value }) => Number(value))
     if (next === offset) throw new Error(`a fetch at offset ${offset} lacks the record that was just sent`)
+    const corrupt = records.find(([, content]) => !Number.isSafeInteger(content))
+    if (corrupt !== undefined) throw new Error(`no client can have sent the record at offset ${corrupt[0]}`)
     contents.push(...records.flatMap(([, content]) => (content === TRIAL_CONTENT ? [] : content)))
     offset = next
   }

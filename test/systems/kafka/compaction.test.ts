@@ -1,12 +1,16 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
+import { tables } from '../../../checkers/tables/tables.ts'
+import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { declaredBy } from '../../../harness/contracts/declared-by.ts'
 import { riskSentence, risksIn } from '../../../harness/core/results/risks.ts'
 import { untestedSettings } from '../../../harness/run/judge/untested-settings.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
+import { COMPACTED_LOG_SCHEMA } from '../../../harness/workloads/compacted-log/schema.ts'
 import { kafka } from '../../../systems/kafka/system.ts'
-import { takeLead } from '../../../systems/kafka/tables.ts'
+import { applyRecord, takeLead } from '../../../systems/kafka/tables.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const planned = (options) => scenarioFromOptions({ system: 'kafka', ...options }, 1)
@@ -106,3 +110,29 @@ it('a broker that the cluster does not list is not taken for one without a repli
   const session = { brokers: async () => new Map(), placement: async () => ({ leader: 1, replicas: [1, 2, 3] }) }
   await expect(takeLead(session, '127.0.0.1:9092', 'k0')).rejects.toThrow('does not list this broker')
 })
+
+it.each([
+  ['1', '1x', 'n1 has unreadable bytes (offset 0) for key 1'],
+  ['?', null, 'n1 has a record at offset 0 whose key no client can have sent'],
+])(
+  'a corrupt record with the key %s and the value %s is a garbage read, even if a later one replaces it',
+  (key, value, sentence) => {
+    const rows = new Map()
+    applyRecord(rows, 0, { key: Buffer.from(key), value: value && Buffer.from(value) })
+    applyRecord(rows, 1, { key: Buffer.from('1'), value: Buffer.from('10') })
+    const returns = v.parse(COMPACTED_LOG_SCHEMA['read-table'].ok, {
+      replica: 'n1',
+      next: 2,
+      end: 2,
+      records: 2,
+      rows: [...rows.values()],
+    })
+    const history = historyOf([
+      { f: 'put', value: [1, 10], returns: [1, [1, 10]] },
+      { f: 'read-table', returns },
+    ])
+    expect(tables.check(history, {}).anomalies).toMatchObject([
+      { name: 'garbage-read', sentence: expect.stringContaining(sentence) },
+    ])
+  },
+)
