@@ -16,6 +16,7 @@ import { CASES as consul } from './consul.ts'
 import { CASES as coordination } from './coordination.ts'
 import { CASES as currentHost } from './current-host/cases.ts'
 import { CASES as defaults } from './defaults.ts'
+import { CASES as eachFamily } from './each-family.ts'
 import { CASES as elections } from './elections.ts'
 import { CASES as etcdBugs } from './etcd-bugs.ts'
 import { CASES as etcdMembers } from './etcd-members.ts'
@@ -69,6 +70,7 @@ export const SUITES = {
   coordination,
   'current-host': currentHost,
   defaults,
+  'each-family': eachFamily,
   elections,
   'etcd-bugs': etcdBugs,
   'etcd-members': etcdMembers,

@@ -1,5 +1,5 @@
 /** Plans each cell of docs/generated/clusters.md from a user's options. That needs compose, but no engine. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createProgram } from '../../harness/cli/program/program.ts'
@@ -10,18 +10,10 @@ import { loadRunPreparer } from '../../harness/scenario/prepare-run.ts'
 import { cellRunner } from '../../harness/suite/cell-runner.ts'
 import { expandSuite } from '../../harness/suite/cells.ts'
 import { knownFamily } from '../../nemesis/index.ts'
+import { familiesOn, KINDS, ROWS } from '../support/cluster-table.ts'
 import { COMPOSE, withCompose } from '../support/compose-program.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { needs } from '../support/prerequisites.ts'
-
-const [[, ...KINDS], , , ...ROWS] = readFileSync(new URL('../../docs/generated/clusters.md', import.meta.url), 'utf8')
-  .match(/^\|.*/gm)
-  .map((line) =>
-    line
-      .split('|')
-      .slice(1, -1)
-      .map((cell) => cell.trim().replaceAll('`', '')),
-  )
 
 function optionsOf(kind) {
   const compose = join(temporaryFolder(), 'compose.yaml')
@@ -92,9 +84,7 @@ describe('the table of clusters', needs(COMPOSE), () => {
   })
 
   it('gives a compose file every fault of a defined system', () => {
-    const faultsOf = (kind) =>
-      ROWS.flatMap(([head, ...cells]) => (!(head in COMMANDS) && cells[KINDS.indexOf(kind)] === 'yes' ? head : []))
-    expect(faultsOf('compose file')).toEqual(faultsOf('defined'))
-    expect(faultsOf('compose file')).toEqual(expect.arrayContaining(['power', 'graceful-stop']))
+    expect(familiesOn('compose file')).toEqual(familiesOn('defined'))
+    expect(familiesOn('compose file')).toEqual(expect.arrayContaining(['power', 'graceful-stop']))
   })
 })

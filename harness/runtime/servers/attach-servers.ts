@@ -38,6 +38,7 @@ export type AttachServersOptions = {
 
 const READY_DEADLINE_MS = 60_000
 const ENDS_WITHIN_MS = 5_000
+const STARTS_WITHIN_MS = 30_000
 const LOOK_AGAIN_MS = 20
 const ON_THIS_MACHINE = /^(localhost|127(\.\d+){3}|::1)$/
 
@@ -118,6 +119,8 @@ class Processes implements AsyncPorts {
 
   async measure(check: PortCheck): Promise<Measurement> {
     if (check.port !== 'process') throw noSuchPort(check.port)
+    // The user's command may start a server in the background, which then opens its port some time later.
+    if (check.state === 'running') await Promise.all(check.nodes.map((name) => this.#awaitPort(name)))
     const states = await Promise.all(check.nodes.map(async (name) => [name, await this.#states.stateOf(name)] as const))
     return { holds: states.every(([, state]) => state === check.state), detail: Object.fromEntries(states) }
   }
@@ -138,6 +141,11 @@ class Processes implements AsyncPorts {
     // server stays up, `measure` reports it.
     const hasEnded = async () => (await this.#states.stateOf(name)) !== 'running'
     await until({ withinMs: ENDS_WITHIN_MS, everyMs: LOOK_AGAIN_MS }, hasEnded)
+  }
+
+  async #awaitPort(name: string): Promise<void> {
+    const isOpen = async () => (await this.#states.stateOf(name)) === 'running'
+    await until({ withinMs: STARTS_WITHIN_MS, everyMs: LOOK_AGAIN_MS }, async () => this.#killed.has(name) || isOpen())
   }
 
   #run(what: 'kill' | 'start', name: string): Promise<void> {
