@@ -67,6 +67,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
   silenceMs: 1,
   removals: 1,
   hasOneLog: 1,
+  nodesToAsk: 1,
   bindingsMayLag: 1,
   isolation: 1,
   election: 1,

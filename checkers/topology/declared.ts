@@ -5,6 +5,7 @@ import {
   METADATA_DELAY_NS,
   type ObjectState,
   READ_OBJECT,
+  RELEASE_OBJECT,
   REMOVE_OBJECT,
   USE_OBJECT,
 } from '../../harness/core/topology.ts'
@@ -18,6 +19,7 @@ const MAKE_EXCHANGE = { f: MAKE_OBJECT, value: EXCHANGE }
 const BIND = { f: USE_OBJECT, value: { ...EXCHANGE, content: 1 } }
 const USE = { f: USE_OBJECT, value: { ...QUEUE, content: 1 } }
 const REMOVE = { f: REMOVE_OBJECT, value: QUEUE }
+const RELEASE = { ...MAKE_OWNED, f: RELEASE_OBJECT }
 const MAY_REMOVE = { ...REMOVE, type: 'info', process: 9 } as const
 const [THERE, GONE] = [{ exists: true }, { exists: false }]
 
@@ -45,6 +47,19 @@ export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
   'deleted-object-returned': {
     meaning: 'a node has an object whose deletion was acknowledged, or whose creation had failed',
     samples: [{ invalid: sample([MAKE, REMOVE], GONE, THERE), valid: sample([MAKE, MAY_REMOVE], THERE, THERE) }],
+  },
+  'abandoned-object': {
+    meaning: 'a node has an owned object although its owner has released it, or has lost its connection',
+    samples: [
+      {
+        invalid: sample([MAKE_OWNED, RELEASE], GONE, THERE),
+        valid: sample([MAKE_OWNED, { ...RELEASE, type: 'info', process: 9 }], THERE, THERE),
+      },
+      {
+        invalid: sample([MAKE_OWNED], { ...THERE, isAbandoned: true }),
+        valid: sample([MAKE_OWNED, RELEASE], { ...THERE, isAbandoned: false }),
+      },
+    ],
   },
   'former-contents': {
     meaning: 'an object that was deleted and created again has a message or a binding from before its deletion',

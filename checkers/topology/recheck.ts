@@ -11,6 +11,7 @@ import {
   type ObjectRequest,
   type ObjectState,
   READ_OBJECT,
+  RELEASE_OBJECT,
   REMOVE_OBJECT,
   USE_OBJECT,
 } from '../../harness/core/topology.ts'
@@ -31,6 +32,7 @@ function anomaliesIn(own: readonly ClientOp[], states: readonly ObjectState[]): 
   const changes = own.filter(({ f, type }) => f !== READ_OBJECT && f !== USE_OBJECT && type !== 'fail')
   const last = changes.at(-1)
   const isKnown = changes.every(({ type }) => type === 'ok')
+  const wasReleased = isKnown && last?.f === RELEASE_OBJECT
   const removed = changes.findLast(({ f, type }) => f === REMOVE_OBJECT && type === 'ok')?.index ?? -1
   const uses = own.filter(({ f, type }) => f === USE_OBJECT && type === 'ok')
   const contentOf = ({ value }: ClientOp) => (value as ObjectRequest).content as number
@@ -44,6 +46,7 @@ function anomaliesIn(own: readonly ClientOp[], states: readonly ObjectState[]): 
     'lost-object': isKnown && last?.f === MAKE_OBJECT && witnesses.some(lacks),
     'deleted-object-returned':
       isKnown && (last?.f ?? REMOVE_OBJECT) === REMOVE_OBJECT && states.some(({ exists }) => exists),
+    'abandoned-object': states.some((state) => state.exists && (state.isAbandoned ?? wasReleased)),
     'former-contents': states.some(({ contents = [] }) => contents.some((each) => former.has(each))),
     'objects-differ': states.some(({ exists, id }) => exists !== states[0]?.exists || id !== states[0]?.id),
   }

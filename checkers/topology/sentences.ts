@@ -9,7 +9,7 @@ export type Wrong = WrongObject<ObjectAnswer> & { readonly object: ObjectHistory
 type Worded = { readonly sentence: string; readonly content?: number | undefined }
 
 export function whatIsWrong({ name, wrong, object }: Wrong): Worded {
-  const { life, answers, lastChange } = object
+  const { life, lastChange } = object
   const subject = `the ${life.kind} '${object.key}'`
   const late = `when the final reads had lasted ${Math.floor(Math.min(...wrong.map(({ sinceNs }) => sinceNs)) / 1e9)} s`
   if (name === 'lost-object') return whatIsLost(object, wrong, subject, late)
@@ -23,7 +23,11 @@ export function whatIsWrong({ name, wrong, object }: Wrong): Worded {
     const before = lastChange === undefined ? 'its creation had failed' : 'its deletion was acknowledged'
     return { sentence: `${subject} existed on ${nodesOf(wrong)} ${late}, although ${before}` }
   }
-  const byState = Map.groupBy(answers.values(), ({ exists, id }) =>
+  if (name === 'abandoned-object') {
+    const gone = life.isReleased ? 'had released it' : 'had lost its connection'
+    return { sentence: `${subject} existed on ${nodesOf(wrong)} ${late}, although its owner ${gone}` }
+  }
+  const byState = Map.groupBy(wrong, ({ exists, id }) =>
     exists ? `existed${id ? ` with the id ${id}` : ''}` : 'was missing',
   )
   const states = [...byState].map(([state, same]) => `${state} on ${nodesOf(same)}`)

@@ -25,28 +25,31 @@ export const topologyChecker: Checker = {
   anomalies: TOPOLOGY_ANOMALIES,
   applies: ({ schema }) => READ_OBJECT in schema || 'no operation reads an object',
   twin: recheckTopology,
-  check(history) {
+  check(history, { nodesToAsk = 1 }) {
     const objects = objectHistoriesOf(history)
-    const found = objects.flatMap((object): Wrong[] => {
-      const wrong = wrongObject(object.life, [...object.answers.values()])
-      return wrong === undefined ? [] : [{ ...wrong, object }]
-    })
-    const isLate = ({ wrong }: Wrong) => wrong.every(({ sinceNs }) => sinceNs >= METADATA_DELAY_NS)
-    const byName = Map.groupBy(found.filter(isLate), ({ name }) => name)
+    const byName = Map.groupBy(wrongIn(objects, METADATA_DELAY_NS), ({ name }) => name)
     const anomalies = [...byName.values()].map((same) => anomalyOf(same, history))
-    const early = found.find((each) => !isLate(each))
     const made = objects.filter(({ life }) => life.expected === 'present' && !life.isOwned)
     const owned = objects.filter(({ answers }) => answers.values().some(({ isOfOwner }) => isOfOwner))
     const lost = (byName.get('lost-object') ?? []).flatMap((each) => blamedRequest(each) ?? [])
     return {
       checker: NAME,
-      ...concluded(anomalies, brokenDoubt(objects) ?? unreadDoubt(objects, early)),
+      ...concluded(anomalies, brokenDoubt(objects) ?? unreadDoubt(objects, nodesToAsk)),
       anomalies,
       stats: { names: objects.length, unknown: objects.filter(({ life }) => life.expected === 'either').length },
       totals: { noun: 'object', verb: 'left in place', acknowledged: made.length + owned.length, lost: lost.length },
       ...namedDamage(history, { lost }),
     }
   },
+}
+
+/** Judges only the answers from this time on, so that an earlier answer of one node neither proves nor excuses anything. */
+function wrongIn(objects: readonly ObjectHistory[], fromNs: number): readonly Wrong[] {
+  return objects.flatMap((object) => {
+    const answers = [...object.answers.values()].filter(({ sinceNs }) => sinceNs >= fromNs)
+    const wrong = wrongObject(object.life, answers)
+    return wrong === undefined ? [] : { ...wrong, object }
+  })
 }
 
 /** Returns the invocation of the use that left the wrong content, or else that of the last change. */
@@ -89,7 +92,8 @@ function brokenDoubt(objects: readonly ObjectHistory[]): Doubt | undefined {
   return { ...because('degraded', sentence), lastError: failures[0]?.error as string }
 }
 
-function unreadDoubt(objects: readonly ObjectHistory[], early: Wrong | undefined): Doubt | undefined {
+function unreadDoubt(objects: readonly ObjectHistory[], nodesToAsk: number): Doubt | undefined {
+  const [early] = wrongIn(objects, 0)
   if (early !== undefined)
     return because(
       'no-final-read',
@@ -97,6 +101,6 @@ function unreadDoubt(objects: readonly ObjectHistory[], early: Wrong | undefined
     )
   if (objects.length === 0) return because('too-few-operations', 'no object was made')
   const nodes = new Set(objects.flatMap(({ answers, failures }) => [...answers.keys(), ...failures.keys()]))
-  const unread = objects.find(({ answers }) => answers.size < Math.max(1, nodes.size))
+  const unread = objects.find(({ answers }) => answers.size < Math.max(nodesToAsk, nodes.size))
   return unread && because('no-final-read', `not every node answered a final read of '${unread.key}'`)
 }

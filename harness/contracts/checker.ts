@@ -50,6 +50,8 @@ export type RunFacts = {
   readonly expectsFinalPhase: boolean
   /** The final reads came after the closing phase had waited for the system to serve. Files and the runs of earlier releases lack this. */
   readonly hasClosingPhase?: true | undefined
+  /** The number of nodes that clients call, if the workload must ask each of them. */
+  readonly nodesToAsk?: number
   /** The settings let a node answer reads from its own state, which may be stale. By default reads must be current. */
   readonly readsMayBeOld?: true
   /** Reads may be stale, and the final reads do not reach every node, so even they cannot prove that a write is lost. */

@@ -9,7 +9,7 @@ export const MAKE_OBJECT = 'make-object'
 /** Leaves something in the object: a message, or for an exchange a binding. */
 export const USE_OBJECT = 'use-object'
 export const REMOVE_OBJECT = 'remove-object'
-/** The owner lets go of its object, which the system then removes at some time. */
+/** The owner lets go of its object, which the system must then remove. */
 export const RELEASE_OBJECT = 'release-object'
 /** Asks the client's node for the object. If it exists, the read succeeds only if the object works through that node. */
 export const READ_OBJECT = 'read-object'
@@ -43,12 +43,15 @@ export type ObjectState = {
   readonly contents?: readonly number[]
   /** The answer comes from the owner, whose connection and consumer are still open. */
   readonly isOfOwner?: true
+  /** Says whether the system had to remove the object because its owner is gone. By default, that is so after an acknowledged release. */
+  readonly isAbandoned?: boolean
 }
 
 export type ObjectLife = ObjectKind & {
   readonly expected: 'present' | 'absent' | 'either'
   /** The id that the last acknowledged creation gave. */
   readonly id?: string | undefined
+  readonly isReleased?: true
   /** What was acknowledged in this life of the object, and in those before it. */
   readonly contents: readonly number[]
   readonly former: readonly number[]
@@ -62,13 +65,14 @@ export function lifeAfter(before: ObjectLife | undefined, { type, f, value }: Co
   const life = before ?? { ...kind, expected: 'absent', contents: [], former: [] }
   if (f === USE_OBJECT) return type === 'ok' ? { ...life, contents: [...life.contents, content as number] } : life
   if (type === 'fail') return life
-  if (type === 'info' || f === RELEASE_OBJECT || life.expected === 'either') return { ...life, expected: 'either' }
+  if (type === 'info' || life.expected === 'either') return { ...life, expected: 'either' }
+  if (f === RELEASE_OBJECT) return { ...life, expected: 'either', isReleased: true }
   if (f === MAKE_OBJECT) return { ...life, expected: 'present', id }
   return { ...life, expected: 'absent', contents: [], former: [...life.former, ...life.contents] }
 }
 
 export type WrongObject<Answer> = {
-  readonly name: 'lost-object' | 'deleted-object-returned' | 'former-contents' | 'objects-differ'
+  readonly name: 'lost-object' | 'deleted-object-returned' | 'abandoned-object' | 'former-contents' | 'objects-differ'
   /** The answers that show it. */
   readonly wrong: readonly Answer[]
 }
@@ -88,7 +92,7 @@ export function wrongObject<Answer extends ObjectState>(
   life: ObjectLife,
   answers: readonly Answer[],
 ): WrongObject<Answer> | undefined {
-  const { expected, isOwned, former } = life
+  const { expected, isOwned, isReleased, former } = life
   const isWhole = (answer: Answer) =>
     answer.exists && !isReplaced(life, answer) && missingIn(life, answer) === undefined
   const isLost = (answer: Answer) => expected === 'present' && !isWhole(answer) && (!isOwned || answer.isOfOwner)
@@ -96,6 +100,10 @@ export function wrongObject<Answer extends ObjectState>(
   const all: readonly WrongObject<Answer>[] = [
     { name: 'lost-object', wrong: answers.filter(isLost) },
     { name: 'deleted-object-returned', wrong: answers.filter(({ exists }) => exists && expected === 'absent') },
+    {
+      name: 'abandoned-object',
+      wrong: answers.filter(({ exists, isAbandoned = isReleased }) => exists && isAbandoned),
+    },
     {
       name: 'former-contents',
       wrong: answers.filter(({ contents }) => contents?.some((each) => former.includes(each))),

@@ -7,13 +7,22 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { settingsOf } from '../../harness/core/configuration.ts'
 import type { Exposure } from '../../harness/core/results/declared.ts'
-import { DAMAGE_FAULTS, DATA_LOSSES, INTERRUPTIONS, KILLS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
+import {
+  DAMAGE_FAULTS,
+  DATA_LOSSES,
+  faultsOf,
+  INTERRUPTIONS,
+  KILLS,
+  QUORUM_FAULTS,
+  WALL_CLOCK_FAULTS,
+} from '../fault-groups.ts'
 import { streamPromises } from './stream-promises.ts'
 
 const DOCS = 'rabbitmq.com/docs/4.0'
 const QUORUM = `${DOCS}/quorum-queues`
 const RELIABILITY = `${DOCS}/reliability`
 const EVERYDAY = 'rabbitmq.com/docs/metadata-store/everyday-operations, "Example Scenarios"'
+const SAME_OBJECTS = 'every node learns that a queue, an exchange or a binding was declared or deleted'
 
 const afterPublishes = (count: number) => `when: { operation: { f: publish, nth: ${count} } }, within: 5m`
 
@@ -141,14 +150,31 @@ export const promises: readonly PromiseRow[] = [
       `${EVERYDAY}, scenario B: Khepri confirms it once a majority has it; sure is a node through which it was ` +
       'made, or that has caught up. So it is in 4.3, where by-version is khepri',
   },
-  {
-    guarantee: 'every node learns that a queue, an exchange or a binding was declared or deleted',
-    settings: [],
-    workload: 'topology',
-    faults: [],
-    promised: 'promised',
-    citation: `${EVERYDAY}: a change is committed on all nodes with Mnesia, and with Khepri on a majority, which the others follow`,
-  },
+  ...['metadata=khepri', 'partition-handling=by-version', 'partition-handling=pause_minority'].map(
+    (setting): PromiseRow => ({
+      guarantee: SAME_OBJECTS,
+      settings: [setting],
+      workload: 'topology',
+      faults: [],
+      promised: 'promised',
+      citation: `${EVERYDAY}: a change is committed on all nodes with Mnesia, and with Khepri on a majority, which the others follow`,
+    }),
+  ),
+  ...['autoheal', 'ignore'].map(
+    (handling): PromiseRow => ({
+      guarantee: SAME_OBJECTS,
+      settings: [`partition-handling=${handling}`],
+      instead: 'partition-handling=pause_minority',
+      workload: 'topology',
+      // A node that is silent for longer than net_ticktime counts as gone, whatever has silenced it.
+      faults: [...faultsOf('partition'), 'cut', 'pause'],
+      explains: { anomalies: ['lost-object', 'deleted-object-returned', 'former-contents', 'objects-differ'] },
+      promised: 'not promised',
+      citation:
+        `${DOCS}/partitions, "Behavior During a Network Partition" and "Recovering From a Split-Brain": with Mnesia, ` +
+        'the sides create and delete objects separately, and the changes of all sides but one are lost',
+    }),
+  ),
   {
     guarantee: 'events reach only queues whose binding takes them',
     settings: [],

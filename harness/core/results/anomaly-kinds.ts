@@ -28,6 +28,7 @@ const KINDS = [
   { headline: 'A deleted key came back', names: ['deleted-key-returned'] },
   { headline: 'An object is gone although no client deleted it', names: ['lost-object'] },
   { headline: 'A deleted object still exists', names: ['deleted-object-returned'] },
+  { headline: 'An object has outlived its owner', names: ['abandoned-object'] },
   { headline: 'A recreated object has contents of its former life', names: ['former-contents'] },
   { headline: 'The nodes disagree on an object', names: ['objects-differ'] },
   { headline: 'A leader lacks a committed log entry', names: ['leader-lacks-committed-entry'] },

@@ -6,9 +6,10 @@ import type { ReadBack } from '../../core/configuration.ts'
 import { USUAL_ELECTION } from '../../core/election.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
+import { nodeNames } from '../../core/node-names.ts'
 import { isOwnCode } from '../../core/own-code.ts'
 import type { Declared } from '../../core/results/declared.ts'
-import { serverCount } from '../../core/roles.ts'
+import { nodesWithClients, serverCount } from '../../core/roles.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { READ_LEFTOVERS } from '../../core/service.ts'
 import { silenceMsOf } from '../../core/silence.ts'
@@ -60,6 +61,7 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
     requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
     expectsFinalPhase: workload.hasNoReads !== true,
     ...(isOwnCode(scenario) && { isOwnCode: true }),
+    ...(workload.judgesEachNode && { nodesToAsk: nodesWithClients(nodeNames(scenario.nodes), scenario.roles).length }),
     ...(readsMayBeOld && { readsMayBeOld }),
     ...(readsMayBeOld && missesNodes && { finalReadsMayBeOld: true }),
     ...silenceOf(declared, scenario, workload),

@@ -18,6 +18,7 @@ const state = v.strictObject({
   id: v.exactOptional(v.string()),
   contents: v.exactOptional(v.array(integer)),
   isOfOwner: v.exactOptional(v.literal(true)),
+  isAbandoned: v.exactOptional(v.boolean()),
 })
 const CHANGE = { invoke: request, ok: request, keyed: true }
 

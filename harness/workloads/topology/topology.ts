@@ -47,6 +47,7 @@ export const topology: Workload = {
   pace: { workersPerNode: 2, rate: 15 },
   rewritesLogs: true,
   judgesEachNode: true,
+  minWorkersPerNode: () => 1,
   generator: (context) =>
     source<State>({
       random: context.random,

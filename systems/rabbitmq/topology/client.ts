@@ -21,10 +21,8 @@ import { ACCESS } from '../access.ts'
 import { ended } from '../answers.ts'
 import { AmqpConnection, NotConnected } from '../connection.ts'
 import { DURABLE_KINDS, type DurableKind, exists, Unroutable } from './durable-objects.ts'
-import { QueueOwner } from './owner.ts'
+import { Owners } from './owner.ts'
 
-/** A client is replaced after each unknown outcome, whereas an owner must outlive a partition. So the owners belong to the cluster. */
-const OWNERS = new WeakMap<object, Map<string, QueueOwner>>()
 /** The client completes an operation at least this long before its deadline. */
 const LEAD_MS = 10
 
@@ -32,13 +30,13 @@ export class TopologyClient implements AsyncClient {
   readonly #target: string
   readonly #settings: Settings
   readonly #connection: AmqpConnection
-  readonly #owners: Map<string, QueueOwner>
+  readonly #owners: Owners
 
   constructor(target: string, settings: Settings, cluster: Pick<LiveCluster, 'stopped'>) {
     this.#target = target
     this.#settings = settings
     this.#connection = new AmqpConnection(target)
-    this.#owners = ownersOf(cluster)
+    this.#owners = Owners.of(cluster)
   }
 
   async invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
@@ -68,8 +66,11 @@ export class TopologyClient implements AsyncClient {
     const durable = DURABLE_KINDS[kind] as DurableKind
     try {
       if (f === READ_OBJECT) return await durable.read(object, [...former, ...kept])
-      if (f === MAKE_OBJECT) await durable.make(object)
-      else await (f === REMOVE_OBJECT ? durable.remove(object) : durable.use(object, content))
+      if (f === MAKE_OBJECT) {
+        const id = await durable.make(object)
+        return { ...(value as ObjectRequest), ...(id !== undefined && { id }) }
+      }
+      await (f === REMOVE_OBJECT ? durable.remove(object) : durable.use(object, content))
       return value
     } finally {
       await object.channel.close().catch(() => {})
@@ -78,16 +79,16 @@ export class TopologyClient implements AsyncClient {
 
   async #asOwner({ f, key: name = '', value }: ClientRequest, connectMs: number): Promise<Json> {
     const { kind, content = 0 } = value as ObjectRequest
-    const place = `${this.#target} ${name}`
-    const owner = f === MAKE_OBJECT ? new QueueOwner(this.#target, name) : this.#owners.get(place)
+    const owner = f === MAKE_OBJECT ? this.#owners.add(this.#target, name, kind) : this.#owners.get(name)
     if (f === MAKE_OBJECT && owner !== undefined) {
-      this.#owners.set(place, owner)
       await owner.connect(connectMs)
-      await owner.make(kind)
-    } else if (owner?.isAlive !== true) {
+      await owner.make()
+    } else if (owner?.isAliveAt(this.#target) !== true) {
       if (f !== READ_OBJECT) throw new NotConnected("the queue's owner has lost its connection or its consumer")
+      const wasAbandoned = owner?.hasAbandoned === true
       const channel = await this.#channel(connectMs)
-      return { exists: await exists(channel.checkQueue(name).then(() => channel.close())) }
+      const isThere = await exists(channel.checkQueue(name).then(() => channel.close()))
+      return { exists: isThere, ...(isThere && { isAbandoned: wasAbandoned }) }
     } else if (f === READ_OBJECT) return owner.read()
     else if (f === USE_OBJECT) await owner.use(content)
     else await (f === RELEASE_OBJECT ? owner.release() : owner.remove())
@@ -98,15 +99,4 @@ export class TopologyClient implements AsyncClient {
   async #channel(deadlineMs: number): Promise<ConfirmChannel> {
     return (await this.#connection.confirming(deadlineMs)).channel
   }
-}
-
-function ownersOf(cluster: Pick<LiveCluster, 'stopped'>): Map<string, QueueOwner> {
-  const known = OWNERS.get(cluster)
-  if (known !== undefined) return known
-  const owners = new Map<string, QueueOwner>()
-  cluster.stopped.addEventListener('abort', () => {
-    for (const owner of owners.values()) owner.drop()
-  })
-  OWNERS.set(cluster, owners)
-  return owners
 }

@@ -13,11 +13,19 @@ const TARGET = 'bound'
 const DIRECT = 'amq.direct'
 /** The reader of another node may hold a queue's messages for a moment. */
 const TRIAL = { withinMs: 1_000, everyMs: 20 }
+/**
+ * RabbitMQ's queues have no ids, so each life of a queue gets its own limit on its size, far above what it will hold. Over AMQP, only the
+ * refusal of a different declaration reveals an argument, and only one that the broker knows (rabbit_amqqueue:assert_equivalence).
+ */
+const ID = { argument: 'x-max-length-bytes', base: 1e9 }
+const OTHER_ID = new RegExp(`inequivalent arg '${ID.argument}'.* current is (?:none|(?:the value )?'(\\d+)')`)
+let lastId = 0
 
 type Named = { readonly channel: ConfirmChannel; readonly name: string; readonly settings: Settings }
 
 export type DurableKind = {
-  make(object: Named): Promise<unknown>
+  /** Resolves with the id of the new object, if it has one. */
+  make(object: Named): Promise<string | undefined>
   use(object: Named, content: number): Promise<unknown>
   remove(object: Named): Promise<unknown>
   /** An exchange cannot list its contents, so it tries the `suspected` ones. */
@@ -26,10 +34,15 @@ export type DurableKind = {
 
 export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
   queue: {
-    make: declare,
+    async make(object) {
+      const id = ++lastId
+      await declare(object, id)
+      return String(id)
+    },
     use: ({ channel, name }, content) => deliver(channel, '', name, content),
     remove: ({ channel, name }) => channel.deleteQueue(name),
-    async read({ channel, name }) {
+    async read(object) {
+      const { channel, name } = object
       if (!(await exists(channel.checkQueue(name)))) return { exists: false }
       await deliver(channel, '', name, TRIAL_CONTENT)
       // The messages return to the queue when the channel closes.
@@ -39,12 +52,12 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
         return contents.includes(TRIAL_CONTENT)
       })
       if (!hasArrived) throw new Error('the queue confirmed a message, but did not deliver it')
-      return { exists: true, contents: contents.filter((each) => each !== TRIAL_CONTENT) }
+      return { exists: true, id: await idOf(object), contents: contents.filter((each) => each !== TRIAL_CONTENT) }
     },
   },
   // The contents of an exchange are the routing keys of its bindings.
   exchange: {
-    make: ({ channel, name }) => channel.assertExchange(name, 'direct', { durable: true }),
+    make: ({ channel, name }) => channel.assertExchange(name, 'direct', { durable: true }).then(() => undefined),
     use: (object, content) => bind(object, object.name, String(content)),
     remove: ({ channel, name }) => channel.deleteExchange(name),
     async read(object, suspected) {
@@ -66,15 +79,26 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
 }
 
 /** Every read returns a queue's messages to it, so a delivery limit would soon drop the evidence of a former life. */
-function declare({ channel, name, settings }: Named): Promise<unknown> {
+function declare({ channel, name, settings }: Named, id?: number): Promise<unknown> {
   const unlimited = { ...settings, 'delivery-limit': 'none' }
   return channel.assertQueue(name, {
     durable: true,
-    arguments: queueArguments(unlimited, name, brokerVersion(channel)),
+    arguments: {
+      ...queueArguments(unlimited, name, brokerVersion(channel)),
+      ...(id !== undefined && { [ID.argument]: ID.base + id }),
+    },
   })
 }
 
-async function bind(object: Named, exchange: string, route: string): Promise<void> {
+/** Declares the queue with an id that none has. The refusal closes the channel. */
+async function idOf(object: Named): Promise<string> {
+  const answer = await declare(object, 0).then(() => 'the queue vanished during the read', messageOf)
+  const [isRefused, limit] = OTHER_ID.exec(answer) ?? []
+  if (isRefused === undefined) throw new Error(answer)
+  return Number(limit) > ID.base ? String(Number(limit) - ID.base) : 'none'
+}
+
+async function bind(object: Named, exchange: string, route: string): Promise<undefined> {
   await declare({ ...object, name: TARGET })
   await object.channel.bindQueue(TARGET, exchange, route)
 }

@@ -1,10 +1,11 @@
 /** Runs the workload on a store whose node n2 may be wrong about the objects. */
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { topologyChecker } from '../../../checkers/topology/topology.ts'
 import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { topology } from '../../../harness/workloads/topology/topology.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
+import { MODELS } from '../../support/sick-store/models.ts'
 import { onServers } from '../../support/sick-store/runs.ts'
 
 const run = (behaviour) => onServers('topology', { fromMs: 0, ...behaviour }, { rate: '60' })
@@ -60,6 +61,65 @@ it('an object with another id than its creation gave is lost, although all nodes
   expect(topologyChecker.twin(outcome.history)).toEqual([{ name: 'lost-object', key: 'k0' }])
 })
 
+describe('an answer that comes after the delay', () => {
+  const value = { kind: 'queue' }
+  const read = (process, exists, more) => ({ f: 'read-object', value, returns: { exists }, process, ...more })
+  const checked = (change, ...reads) => {
+    const history = historyOf([{ f: 'make-object', value, process: 9, ...change }, 'final', ...reads])
+    return { ...topologyChecker.check(history, {}), rechecked: topologyChecker.twin(history) }
+  }
+
+  it('proves a loss, although another node gave its last answer earlier', () => {
+    const { anomalies, rechecked } = checked({}, read(0, false), read(1, false), read(0, false, { afterMs: 24_000 }))
+    expect(anomalies.map(({ sentence }) => sentence)).toEqual([
+      expect.stringMatching(/missing on process 0 when .* 24 s/),
+    ])
+    expect(rechecked).toEqual([{ name: 'lost-object', key: 'k' }])
+  })
+
+  it('proves no difference from an earlier answer', () => {
+    const result = checked({ type: 'info' }, read(0, true), read(1, false), read(0, true, { afterMs: 24_000 }))
+    expect(result).toMatchObject({ verdict: 'unknown', rechecked: [] })
+  })
+})
+
+describe('a run that does not ask every node', () => {
+  it('is refused if it has too few clients', () => {
+    const options = { system: 'kafka', workload: 'topology', concurrency: '1' }
+    expect(() => scenarioFromOptions(options, 1)).toThrow('needs 3 clients to ask every node')
+  })
+
+  it('is unknown if it was stored that way', async () => {
+    const { verdict, codes } = await onServers('topology', {}, { rate: '60', fields: { concurrency: 2 } })
+    expect([verdict, codes]).toEqual(['unknown', ['no-final-read']])
+  })
+})
+
+describe('an owned object', () => {
+  const generator = (context) =>
+    topology.generator({ ...context, objectKinds: [{ kind: 'exclusive queue', isOwned: true }] })
+  const runWith = (release) => {
+    onTestFinished(() => void delete MODELS.topology['release-object'])
+    MODELS.topology['release-object'] = release
+    return onServers('topology', {}, { rate: '60', changes: { generator } })
+  }
+
+  it('must not outlive its release', async () => {
+    const outcome = await runWith(({ value }) => value)
+    expect(outcome.anomalies).toEqual(['abandoned-object'])
+    expect(anomalyOf(outcome).sentence).toMatch(/existed on n1, n2 and n3 .* its owner had released it/)
+    expect(topologyChecker.twin(outcome.history)).toContainEqual({
+      name: 'abandoned-object',
+      key: anomalyOf(outcome).key,
+    })
+  })
+
+  it('passes if it vanishes then', async () => {
+    const { verdict, history } = await runWith(MODELS.topology['remove-object'])
+    expect([verdict, [...history.ops()].some(({ f }) => f === 'release-object')]).toEqual(['valid', true])
+  })
+})
+
 describe('an exchange', () => {
   const generator = (context) =>
     topology.generator({ ...context, objectKinds: [{ kind: 'exchange', keeps: 'binding' }] })
@@ -103,7 +163,7 @@ describe('an object whose reads fail through one node', () => {
       { f: 'make-object', value },
       { f: 'remove-object', value, type: 'info', process: 9 },
     ]
-    const { reason } = topologyChecker.check(historyOf([...changes, 'final', read, { ...read, afterMs: 21_000 }]))
+    const { reason } = topologyChecker.check(historyOf([...changes, 'final', read, { ...read, afterMs: 21_000 }]), {})
     expect(reason).toMatch(/failed, after a deletion of unknown outcome$/)
   })
 
