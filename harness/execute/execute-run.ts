@@ -58,6 +58,7 @@ import type { Simulation } from './trace-run.ts'
 import { tryRisks } from './try-risks.ts'
 import { ownVersions } from './version.ts'
 import { type RunProgress, trackProgress } from './waits.ts'
+import { withKnown } from './with-known.ts'
 
 /**
  * Executes the run in a new folder below `out`, and starts it again if the cluster refuses one of its faults. The caller writes
@@ -77,7 +78,7 @@ export async function executeRun(given: PreparedRun, out: string, observer: Obse
     }
     const progress = trackProgress(prepared.system, { ...observer, onBegun })
     try {
-      return await runOnce({ ...prepared, ...retry?.prepared }, out, progress)
+      return withKnown(await runOnce({ ...prepared, ...retry?.prepared }, out, progress), prepared, observer)
     } catch (error) {
       retry = retryWithoutRefused(retry?.prepared ?? prepared, error)
       if (retry === undefined) throw error

@@ -1,10 +1,10 @@
 /** Makes short simulated runs with deliberate bugs, and reads the first name of each from everything that ordeal says about it. */
 import { expectableIn, isExpected } from '../../harness/core/results/expectation.ts'
 import { executeRun } from '../../harness/execute/execute-run.ts'
+import { withHiddenInRun } from '../../harness/execute/hidden-anomalies.ts'
 import { loadPreparerWithRisks } from '../../harness/scenario/prepare-risks.ts'
 import { asTyped } from '../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../harness/suite/cells.ts'
-import { withHiddenInRun } from '../../harness/suite/hidden-anomalies.ts'
 import { failureOfRun, judgedRun } from '../../harness/suite/judged-run.ts'
 import { figuresOfRun } from '../../harness/suite/run-figures.ts'
 import { htmlReport } from '../../reports/html/page.ts'

@@ -7,6 +7,8 @@ import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
+import { withHiddenInRun } from '../../execute/hidden-anomalies.ts'
+import { warnOfUnknownNames } from '../../execute/known-names.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
 import { executeKeepingViolation } from '../../execute/recorded-before-error.ts'
@@ -18,11 +20,9 @@ import { scopeOf, subjectOf } from '../../scenario/exploration/scope.ts'
 import { loadSearchSpace, type SearchSpace } from '../../scenario/exploration/search-space.ts'
 import { loadRunPreparer } from '../../scenario/prepare-run.ts'
 import { identityOf } from '../cell-identity.ts'
-import { asTyped } from '../cell-options.ts'
+import { asTypedCell } from '../cell-options.ts'
 import type { Cell } from '../cells.ts'
-import { withHiddenInRun } from '../hidden-anomalies.ts'
 import { assertionsOf, type CellRun } from '../judged-run.ts'
-import { warnOfUnknownNames } from '../known-names.ts'
 import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
 import { type Followed, FollowUpOfFinding } from './follow-up.ts'
@@ -36,7 +36,7 @@ let explorations = 0
 
 /** Checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function drawRunner({ explore: _, failOnUnspecified, ...options }: Cell['options']): Promise<CellRunner> {
-  const space = await loadSearchSpace(asTyped(options))
+  const space = await loadSearchSpace(asTypedCell(options))
   const { system, code } = space.preparer
   const { scenario } = space.starts[0].run
   const scope: ExplorationScope = {

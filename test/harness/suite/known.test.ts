@@ -6,12 +6,12 @@ import { ANOMALY_GROUPS } from '../../../harness/core/results/anomaly-groups.ts'
 import { assertionRows } from '../../../harness/core/results/assertion.ts'
 import { totalsOf } from '../../../harness/core/results/totals.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
+import { warnOfUnknownNames } from '../../../harness/execute/known-names.ts'
 import { changesSince, withOldFailuresPassed } from '../../../harness/suite/baseline.ts'
 import { parseBaseline } from '../../../harness/suite/baseline-file.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { combine } from '../../../harness/suite/combine.ts'
 import { judgedRun } from '../../../harness/suite/judged-run.ts'
-import { warnOfUnknownNames } from '../../../harness/suite/known-names.ts'
 import { suiteSummary } from '../../../reports/suite/summary.ts'
 
 const found = (anomaly) => ({ checker: 'a', verdict: 'invalid', anomalies: [anomaly] })

@@ -5,7 +5,7 @@ import { nearestName } from '../core/nearest.ts'
 import { ANOMALY_GROUPS } from '../core/results/anomaly-groups.ts'
 import { ANOMALY_NAMES } from '../core/results/anomaly-kinds.ts'
 import type { KnownAnomalies } from '../core/results/suite-result.ts'
-import type { Observer } from '../execute/observer.ts'
+import type { Observer } from './observer.ts'
 
 /** Many cells and seeds share one `known`, so each name is reported once. */
 const warned = new Set<string>()

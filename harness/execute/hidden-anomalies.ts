@@ -3,8 +3,6 @@ import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
 import type { Case } from '../core/case.ts'
-import type { FinishedRun } from '../execute/finished-run.ts'
-import type { PreparedAttempt } from '../execute/guarantees/prepare-attempts.ts'
 import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
@@ -13,6 +11,8 @@ import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { CaseParts } from '../simulator/campaign/case-parts.ts'
 import type { CaseRun } from '../simulator/campaign/run-case.ts'
+import type { FinishedRun } from './finished-run.ts'
+import type { PreparedAttempt } from './guarantees/prepare-attempts.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
   const facts = factsOfRun(

@@ -1,0 +1,17 @@
+/** Lets a single run pass if it shows only what `known` lists, by the rule that a suite has for its runs. */
+import { expectableIn } from '../core/results/expectation.ts'
+import { hasOnlyKnown } from '../core/results/known.ts'
+import type { PreparedRun } from '../scenario/prepare-run.ts'
+import type { FinishedRun } from './finished-run.ts'
+import { withHiddenInRun } from './hidden-anomalies.ts'
+import { warnOfUnknownNames } from './known-names.ts'
+import type { Observer } from './observer.ts'
+
+/** The verdict stays. A known anomaly may hide another, so the checkers first look behind it. */
+export function withKnown(finished: FinishedRun, prepared: PreparedRun, observer: Observer): FinishedRun {
+  const { known } = prepared.scenario
+  if (known === undefined) return finished
+  const record = withHiddenInRun(finished, prepared)
+  warnOfUnknownNames(known, expectableIn(record), observer)
+  return { ...finished, record: hasOnlyKnown([record], known) ? { ...record, expectationMet: true } : record }
+}
