@@ -65,12 +65,8 @@ function isOnlyStale({ historyModel, keyHistory, deeds }: Suspect, budget: Budge
   return checkOperations(historyModel.model, weakened, budget).type === 'linearizable'
 }
 
-export function anomalyOf(
-  history: History,
-  { key }: KeyHistory,
-  { name, sentence, operations }: NamedAnomaly,
-): KnownAnomaly {
-  return { name, sentence, ops: opsOf(history, operations), ...(key !== undefined && { key }) }
+export function anomalyOf(history: History, { key }: KeyHistory, { operations, ...named }: NamedAnomaly): KnownAnomaly {
+  return { ...named, ops: opsOf(history, operations), ...(key !== undefined && { key }) }
 }
 
 export function suspectOf(

@@ -17,6 +17,8 @@ export type Anomaly = {
   readonly wasHidden?: true
   /** If set, this lost write has the same witness as an anomaly of that name, and a suite that accepts that one accepts it too. */
   readonly restates?: string
+  /** If set, this garbage read shows the value of a refused compare-and-set. So the refusal was wrong, and no data was invented. */
+  readonly isOfRefusal?: true
   /** A self-contained sentence that describes the anomaly and names the key, values and processes. */
   readonly sentence: string
   /**

@@ -67,9 +67,8 @@ export function outOfTime(): EnvironmentError {
 /** A plugin's checker may rely on a whole run, so what it alone finds in a part of one is only a reason not to pass. */
 function requireProof(stopped: FinishedRun): FinishedRun {
   const invalid = stopped.record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
-  const mayNeedWhole = (name: string) =>
-    CHECKERS.some((each) => each.name === name && !BUILT_IN_CHECKERS.includes(each) && !each.isPrefixClosed)
-  if (!invalid.every(mayNeedWhole)) return stopped
+  const isOfPlugin = (name: string) => CHECKERS.some((each) => each.name === name && !BUILT_IN_CHECKERS.includes(each))
+  if (!invalid.every(isOfPlugin)) return stopped
   const history = displayPath(stopped.directory)
   throw withoutRetry(outOfTime(), `The checker ${invalid[0]} finds a violation in the unfinished history in ${history}`)
 }

@@ -34,11 +34,14 @@ describe('a write that the logs have lost, and that the answers alone would call
     }
   })
 
-  it.each(['lost-write', 'stale-read'])('satisfies --expect invalid:%s in a campaign', async (name) => {
+  it.each([
+    ['lost-write', 0],
+    ['stale-read', 1],
+  ])('lets a campaign with --expect invalid:%s exit with %i', async (name, wanted) => {
     const campaign = `explore --standard --bug log-before-fsync --first-seed 2 --seeds 1 --workers 1 --expect invalid:${name}`
     const { exitCode, stdout } = await ordealHere([...campaign.split(' '), '--out', temporaryFolder()])
     expect(stdout).toMatch(/^ {2}anomaly +lost-write$/m)
-    expect(exitCode).toBe(0)
+    expect(exitCode).toBe(wanted)
   })
 })
 

@@ -32,6 +32,7 @@ export type NamedAnomaly = {
   readonly name: AnomalyName
   readonly sentence: string
   readonly operations: readonly KeyOperation[]
+  readonly isOfRefusal?: true
 }
 
 export function isBefore(a: KeyOperation, b: KeyOperation): boolean {

@@ -34,5 +34,6 @@ export function garbageRead(suspect: Suspect): NamedAnomaly | undefined {
             ? `${opening}, but ${unwritten}`
             : `${opening}, a ${typeof value}, but only the ${typeof alike} ${alike} was written`,
         operations: [failed.operation],
+        ...(isRefused && { isOfRefusal: true }),
       }
 }

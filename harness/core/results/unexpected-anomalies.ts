@@ -7,7 +7,7 @@ import { type Anomaly, type Naming, namesOf } from '../verdict.ts'
 import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, standsFor } from './anomaly-groups.ts'
 import { ANOMALY_KINDS, severityOf } from './anomaly-kinds.ts'
 
-export type Broken = Grouped<Fact | (Naming & Pick<Anomaly, 'restates'>)>
+export type Broken = Grouped<Fact | (Naming & Pick<Anomaly, 'restates' | 'isOfRefusal'>)>
 
 /** No other defect explains these kinds of damage. */
 const DAMAGES: ReadonlyMap<string, readonly string[]> = new Map([
@@ -16,9 +16,6 @@ const DAMAGES: ReadonlyMap<string, readonly string[]> = new Map([
   ['effects of failed calls', ['aborted-read', 'failed-write-committed', 'delivered-though-failed', 'refused-effect']],
   ['outages', ['long-outage']],
 ])
-
-/** A simulated node that has lost committed entries may break an assertion of its own. */
-const MAY_FOLLOW_LOSS = 'node-crashed'
 
 /** Returns the names of what was found beside the expected anomaly, or in its place, and is no part of the same defect. */
 export function unexpectedBeside(expected: string, broken: readonly Broken[]): readonly string[] {
@@ -29,7 +26,7 @@ export function unexpectedBeside(expected: string, broken: readonly Broken[]): r
   const isAccepted = (each: Broken): boolean => {
     if (wanted.includes(each) || restates(expected, each)) return true
     const damage = damageOf(each)
-    if (damage !== undefined) return damages.includes(damage) || (isLoss && each.name === MAY_FOLLOW_LOSS)
+    if (damage !== undefined) return damages.includes(damage) || (isLoss && mayComeWithLoss(each))
     return isLoss || isFact(each) || rankOf(each) >= rank
   }
   return [...new Set(broken.flatMap((each) => (isAccepted(each) ? [] : each.name)))]
@@ -39,6 +36,11 @@ export function unexpectedBeside(expected: string, broken: readonly Broken[]): r
 function isWanted(expected: string, each: Broken): boolean {
   const names = each.group === ANY_LOSS && expected !== 'nonlinearizable' ? [each.name] : namesOf(each)
   return each.group === expected || names.some((name) => standsFor(expected, name))
+}
+
+/** A simulated node that has lost entries may break an assertion, and a leader that acknowledges too early also refuses too early. */
+function mayComeWithLoss(each: Broken): boolean {
+  return each.name === 'node-crashed' || (!isFact(each) && each.isOfRefusal === true)
 }
 
 function restates(expected: string, each: Broken): boolean {

@@ -6,6 +6,7 @@ import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
+import { hasUnacceptedViolation } from '../../core/results/known.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import { withHiddenInRun } from '../../execute/hidden-anomalies.ts'
 import { warnOfUnknownNames } from '../../execute/known-names.ts'
@@ -93,7 +94,9 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
   const { out, root, keeps = () => true, ...observer } = context
   const { options, test } = drawTest(space, seed)
   const prepared = await (await loadRunPreparer(options)).prepare(seed, observer)
-  const ran = await executeKeepingViolation(prepared, out, observer)
+  const isFailure = (stopped: FinishedRun) =>
+    hasUnacceptedViolation(withHiddenInRun(stopped, prepared), undefined, judging.known)
+  const ran = await executeKeepingViolation(prepared, out, observer, isFailure)
   const finished = { ...ran, record: withHiddenInRun(ran, prepared) }
   const { verdict } = finished.record
   // The analysis lists the crashes itself. Outages and caveats depend on the test, which each seed draws anew.

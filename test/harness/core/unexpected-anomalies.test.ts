@@ -35,6 +35,7 @@ describe('an expected anomaly', () => {
     ['stale-read', ['stale-read', 'nonlinearizable', 'read-not-confirmed']],
     ['lost-write', ['lost-write', 'stale-read', 'lost-update', 'committed-entry-lost', 'node-crashed']],
     ['lost-update', ['lost-update', { name: 'lost-write', restates: 'lost-update' }]],
+    ['lost-write', ['lost-write', { name: 'garbage-read', isOfRefusal: true }]],
     ['nonlinearizable', [RENAMED_TWICE]],
     ['lost-update', ['lost-update', 'write-skew']],
     ['of-a-plugin', ['of-a-plugin']],

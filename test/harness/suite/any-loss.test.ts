@@ -18,7 +18,12 @@ it('a bisection for any-loss counts a lost message, but not a stale read', async
 })
 
 it('a directed scenario meets any-loss without listing it among its anomalies', () => {
-  const forms = [{ results: [{ verdict: 'invalid', kinds: ['write-survives-restart', 'any-loss'] }] }]
+  const facts = [
+    { name: 'restarted', kind: 'reached', status: 'proved' },
+    { name: 'write-survives-restart', kind: 'held', status: 'refuted', symptom: 'missing' },
+  ]
+  const shown = { record: { facts, results: [] } }
+  const forms = [{ shown, results: [{ verdict: 'invalid', kinds: ['write-survives-restart', 'any-loss'] }] }]
   expect(comparedWith({ verdict: 'invalid', anomaly: 'any-loss' }, forms)).toEqual({
     isMet: true,
     sentence: 'Expected invalid:any-loss, and the verdict is invalid (write-survives-restart).',

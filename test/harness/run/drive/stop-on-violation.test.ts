@@ -15,7 +15,7 @@ describe('with --stop-on-violation, a system with a bug', () => {
   it('is stopped at the violation, and is then healed, read, judged and recorded as usual', async () => {
     const out = temporaryFolder()
     const args = [...RUN, '--set', 'bug=apply-uncommitted', '--time', '20s', '--rate', '300', STOP, '--out', out]
-    const { exitCode, stdout } = await ordealHere([...args, '--expect', 'invalid:stale-read'])
+    const { exitCode, stdout } = await ordealHere([...args, '--expect', 'invalid'])
     expect(exitCode).toBe(0)
     expect(stdout).toMatch(/stopped {4}by --stop-on-violation at 5\.\d+ s, op \d+: key 'k12': no order/)
     expect(stdout).toContain(STOP)
