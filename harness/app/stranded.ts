@@ -91,8 +91,11 @@ export class StrandedWork {
   }
 
   /** Returns a finding for each step whose stranded inputs have had their results since. The others are lost or outstanding. */
-  doubts(steps: readonly Pick<TriedStep, 'name'>[]): readonly Doubt[] {
-    const freed = [...this.#stranded].flatMap(([{ results }, stranded]) => (results > 0 ? stranded : []))
+  doubts(
+    steps: readonly Pick<TriedStep, 'name'>[],
+    hasResult: (input: SentInput) => boolean = ({ results }) => results > 0,
+  ): readonly Doubt[] {
+    const freed = [...this.#stranded].flatMap(([input, stranded]) => (hasResult(input) ? stranded : []))
     return [...Map.groupBy(freed, ({ step }) => step)].map(([step, all]) => {
       const name = steps[step]?.name ?? 'faults'
       const inputs = all.length === 1 ? '1 input' : `${all.length} inputs`

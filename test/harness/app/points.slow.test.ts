@@ -50,8 +50,9 @@ describe.concurrent('a service with a database', { timeout: 120_000 }, () => {
   ])('does not pass under %s if only a later fault frees its stranded inputs', async ([, entry], { expect }) => {
     const options = { recoveryTime: '8s' }
     const { verdict, doubts } = await tested(entry, 'never-settles', 'refuse-outputs+kill-brokers', options)
-    expect([verdict, doubts[0].code]).toEqual(['unknown', 'stranded-work'])
-    expect(doubts[0].sentence).toMatch(/^after the step refuse-outputs, \d+ inputs had no result .* only after ordeal/)
+    const { sentence } = doubts.find(({ code }) => code === 'stranded-work')
+    expect(verdict).toBe('unknown')
+    expect(sentence).toMatch(/^after the step refuse-outputs, \d+ inputs had no result .* only after ordeal/)
   })
 
   it.for([

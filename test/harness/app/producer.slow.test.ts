@@ -144,7 +144,7 @@ describe.concurrent('a service that takes requests', { timeout: 300_000 }, () =>
 
   it('does not pass under cluster() if its outbox sends an event again only after a restart', async ({ expect }) => {
     const { text } = await underCluster('republishes', 'kill-before-commit')
-    expect(text).toMatch(/got one only after ordeal had restarted the service/)
+    expect(text).toMatch(/came only after ordeal had restarted your application/)
   })
 })
 

@@ -195,9 +195,25 @@ describe('a follower that never led during the faults', () => {
     const { atNs } = witnesses[0]
     const leading = leaders.filter(({ spans }) => spans.some(({ fromNs, toNs }) => fromNs <= atNs && atNs <= toNs))
     expect(leading.map(({ node }) => node)).toEqual(['n3'])
-    expect(phases.map(({ name }) => name).join()).toBe('main,recovery,final,closing,final,last checks')
+    expect(phases.map(({ name }) => name).join()).toBe('main,recovery,final,last checks')
     expect(chartData({ ...record, leaders: undefined }, history, [], () => 0, record.durationNs).leaders).toEqual([])
   })
+})
+
+it('a majority that commits nothing in a turn has stood still, although the heal would cure it', async () => {
+  const { step: inner } = opaque('inner')
+  let isStalled = false
+  function step(before, event, context) {
+    if (isStalled && event.type === 'request') return { state: before, effects: [] }
+    const next = inner(before, event, context)
+    if (context.node === 'n3') isStalled = next.state.role.type === 'leader'
+    return next
+  }
+  const { verdict, record } = await runOn(undefined, {}, { step })
+  const sentence = expect.stringMatching(
+    /^in the turn of n3 to lead, no write succeeded for \d+ s, although n3 and n\d/,
+  )
+  expect([verdict, record.doubts[0]]).toMatchObject(['unknown', { code: 'standstill', sentence }])
 })
 
 describe('a replica is listed as not checked', () => {
