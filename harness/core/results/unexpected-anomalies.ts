@@ -20,7 +20,8 @@ const DAMAGES: ReadonlyMap<string, readonly string[]> = new Map([
 /** Returns the names of what was found beside the expected anomaly, or in its place, and is no part of the same defect. */
 export function unexpectedBeside(expected: string, broken: readonly Broken[]): readonly string[] {
   const wanted: readonly Broken[] = [{ name: expected }, ...broken.filter((each) => isWanted(expected, each))]
-  const damages = wanted.map(damageOf)
+  // A fact about the nodes' logs has no symptom. If it is refuted, clients see that as a loss.
+  const damages = wanted.map((each) => (isFact(each) && each.symptom === undefined ? ANY_LOSS : damageOf(each)))
   const isLoss = damages.includes(ANY_LOSS)
   const rank = Math.min(...wanted.map(rankOf))
   const isAccepted = (each: Broken): boolean => {

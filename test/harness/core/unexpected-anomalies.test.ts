@@ -39,6 +39,7 @@ describe('an expected anomaly', () => {
     ['nonlinearizable', [RENAMED_TWICE]],
     ['lost-update', ['lost-update', 'write-skew']],
     ['of-a-plugin', ['of-a-plugin']],
+    ['entry-survives', [REACHED, refuted('entry-survives'), 'lost-write', 'states-differ']],
     ['read-is-fresh', [REACHED, refuted('read-is-fresh', 'stale'), 'stale-read']],
     ['write-survives', [REACHED, refuted('write-survives', 'missing'), 'lost-write']],
   ])('%s accepts %j, which one defect explains', (name, found) => {

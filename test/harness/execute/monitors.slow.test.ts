@@ -72,7 +72,7 @@ describe('a defect that no client sees', () => {
 })
 
 describe('what clients saw', () => {
-  it('leads the report and meets its expectation, although a monitor found something worse', async () => {
+  it('leads the report, but does not excuse something worse that a monitor found', async () => {
     const { record, history } = await runOf({
       settings: { bug: 'log-before-fsync', reads: 'serializable' },
       nemesis: '[{at: 1s, power: n1, for: 500ms}]',
@@ -81,7 +81,7 @@ describe('what clients saw', () => {
       expect: 'invalid:stale-read',
     })
     expect(brokenIn(record)).toContain('durability')
-    expect(record.expectationMet).toBe(true)
+    expect(record.expectationMet).toBe(false)
     expect(diagnosisOf(record, history).names).toEqual(['stale-read'])
     expect(indexRow(['a', 'b'], record).found).toBe('A read missed an acknowledged write')
   })

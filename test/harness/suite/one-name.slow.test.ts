@@ -60,13 +60,13 @@ async function suiteOf(definition, ...options) {
 /** The first violation of this run is a lost update. Its totals count a lost write, and a suite also finds `nonlinearizable`. */
 const LOST_UPDATE = { rate: 30, seeds: [1], settings: ALONE, nemesis: [{ at: '3s', isolate: 'leader', for: '5s' }] }
 
-it('every name that a suite shows meets `expect`, and an unmet one says what was found', async () => {
-  const expecting = ['lost-write', 'nonlinearizable', 'garbage-read'].map((name) => ({ expect: `invalid:${name}` }))
-  const [plain, lost, hidden, unmet] = await suiteOf({ ...LOST_UPDATE, include: [{ name: 'plain' }, ...expecting] })
+it('a loss meets `expect`, a lesser anomaly beside it does not, and an unmet one says what was found', async () => {
+  const expecting = ['lost-write', 'stale-read', 'garbage-read'].map((name) => ({ expect: `invalid:${name}` }))
+  const [plain, lost, lesser, unmet] = await suiteOf({ ...LOST_UPDATE, include: [{ name: 'plain' }, ...expecting] })
   expect([plain.failure.kind, plain.found]).toEqual(['lost-write', expect.arrayContaining(['nonlinearizable'])])
   expect(plain.failure.rows).toContainEqual({ label: 'why', text: expect.stringContaining('in the log of n2 alone') })
   expect(plain.read('report.html')).toContain('<h1 id="verdict">An acknowledged write was lost')
-  expect([lost.status, hidden.status, unmet.status]).toEqual(['passed', 'passed', 'failed'])
+  expect([lost.status, lesser.status, unmet.status]).toEqual(['passed', 'failed', 'failed'])
   const sentence = 'Expected invalid:garbage-read, but the verdict is invalid (lost-write, lost-update, stale-read).'
   expect(unmet.failure.cause).toContain(sentence)
   expect(unmet.read('junit.xml')).toContain(sentence)
@@ -83,24 +83,23 @@ it('a hidden loss is explained by the events around it, and `ordeal check` gives
   expect(lossesIn(JSON.parse((await ordealHere(['check', path, '--json'])).stdout))).toEqual(lossesIn(record))
 })
 
-/** Release 0.6.0 gave these names: `found` in a suite's result, and `expected` for `--expect`. */
+/** Release 0.6.0 gave these names in a suite's result. */
 const OF_RELEASE = [
-  { seed: 1, found: 'lost-write stale-read nonlinearizable', expected: 'stale-read' },
-  { seed: 3, found: 'lost-write stale-read nonlinearizable', expected: 'lost-write stale-read' },
-  { seed: 14, found: 'lost-write lost-update stale-read nonlinearizable', expected: 'lost-update stale-read' },
-  { cell: CUT_OFF, seed: 20, found: 'lost-write nonlinearizable', expected: 'lost-write stale-read' },
+  { seed: 1, found: 'lost-write stale-read nonlinearizable' },
+  { seed: 3, found: 'lost-write stale-read nonlinearizable' },
+  { seed: 14, found: 'lost-write lost-update stale-read nonlinearizable' },
+  { cell: CUT_OFF, seed: 20, found: 'lost-write nonlinearizable' },
 ]
 
-describe.each(OF_RELEASE)('what release 0.6.0 accepted of seed $seed', ({ cell, seed, found, expected }) => {
+describe.each(OF_RELEASE)('what release 0.6.0 accepted of seed $seed', ({ cell, seed, found }) => {
   const tested = { ...(cell ? { ...cell, settings: ALONE } : LATE_CUT), seeds: [seed] }
   const knowing = (names) => ({ known: Object.fromEntries(names.map((name) => [name, 'a reason'])) })
   const names = found.split(' ')
 
-  it('still meets `expect`, `known` and a baseline, and a loss still needs its own entry', async () => {
+  it('still meets `known` and a baseline, and a loss still needs its own entry', async () => {
     const include = [
       { name: 'in the baseline' },
       { name: 'known', ...knowing(names) },
-      ...expected.split(' ').map((name) => ({ name, expect: `invalid:${name}` })),
       { name: 'without the loss', ...knowing(names.slice(1)) },
     ]
     const identity = { subject: '', exact: '' }
