@@ -17,6 +17,9 @@ const SETTINGS = [
 /** Matches a reference to another value, a version such as that of the package jsonwebtoken, and a sentence. */
 const NO_CONSTANT = /^[$<[{|>*&!]\W*$|^\$[A-Z_{(]|\$\{|\{\{|\{secret:|^[\^~]?\d+\.\d+|\s\S+\s/
 
+/** A longer line is data and no setting, and would take long to search. */
+const LINE_MAX = 2_000
+
 /** Code has many keys and few secrets, so only a name that clearly means a secret counts, unless the value looks random. */
 export function secretsInCode(text: string): readonly Assignment[] {
   return assignedIn(text, ASSIGNED_STRING)
@@ -24,7 +27,7 @@ export function secretsInCode(text: string): readonly Assignment[] {
 
 export function secretsInConfiguration(text: string): readonly Assignment[] {
   const byPosition: Assignment[] = []
-  for (const line of text.split('\n'))
+  for (const line of text.split('\n').filter(({ length }) => length <= LINE_MAX))
     replaceSpelledOut(line, (name, value) => {
       if (name === UNNAMED) byPosition.push({ name, value })
       return value

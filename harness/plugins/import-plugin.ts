@@ -11,7 +11,7 @@ import { isPlan } from '../contracts/plan.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
-import { lacksSecrets, noteSecretsOfCode, readCopy } from './code-secrets.ts'
+import { lacksSecrets, noteSecretsOfCode, readCopy, requireSecretsOf } from './code-secrets.ts'
 import { inFolder } from './define-system.ts'
 
 /** A user's code, as it was when it was loaded. */
@@ -195,6 +195,8 @@ async function importAlone(
   try {
     module = await inFolder(dirname(resolve(path)), () => import(currentUrl(file)))
   } catch (cause) {
+    // A copy may fail to load only because it lacks a secret.
+    requireSecretsOf([...files].map((each) => ({ path: each, text: unlessThrown(() => textOf(each), '') })))
     // A mistake in a plan already names its file and line.
     if (cause instanceof UsageError && cause.code === 'PLAN_MISTAKE') throw cause
     if (cause instanceof PluginError) {

@@ -16,6 +16,7 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
+import { noteSecrets } from '../core/hide-secrets.ts'
 import { type RunStore, SCENARIO_FILE, SCRIPT_FILE } from '../run/store/store.ts'
 import { withoutSecretsInCode } from './code-secrets.ts'
 import { type Demanding, demandsOf, toExecute, toRunInNode, toStart } from './demands.ts'
@@ -46,6 +47,7 @@ export function keepSigned(
   { nemeses = [], plugins, planFiles = [] }: RunCode,
   commands: readonly (readonly string[])[] = [],
 ): ReadonlyMap<string, string> {
+  noteSecrets(process.env)
   // A definition reveals its secrets only when its nodes start, which is after the first copies are made.
   return store.writeAtEachSecret(() => {
     const copies = keepCode(store, 'nemeses', nemeses)

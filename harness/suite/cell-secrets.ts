@@ -1,7 +1,8 @@
 /** Hides the secrets in the options of cells, because their names are printed and stored. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { noteSecrets, replaceDistinctive } from '../core/hide-secrets.ts'
+import type { Settings } from '../contracts/options.ts'
+import { noteSecret, noteSecrets, replaceDistinctive } from '../core/hide-secrets.ts'
 import { ROWS } from '../core/option-rows.ts'
 import { holdsSecret, looksRandom, replaceSpelledOut } from '../core/recognise-secrets.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
@@ -20,7 +21,8 @@ const FREE_TEXT = ['from', 'message', ...ROWS.filter(({ trust }) => trust === 'c
 
 /** The mask numbers the secrets of each variable or option, since a hash would let anybody test guesses. Paths begin in `folder`. */
 export function newMask(folder = '.'): Mask {
-  noteSecrets(process.env)
+  // A job inherits the numbered variables of its suite, and must still give each cell the same name.
+  noteSecrets(Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ORDEAL_SECRET_'))))
   const seen = new Map<string, readonly string[]>()
   const hidden = (name: string, value: string): string => {
     if (MASKED.test(value)) return value
@@ -28,26 +30,34 @@ export function newMask(folder = '.'): Mask {
     seen.set(name, values)
     return `hidden-${values.indexOf(value) + 1}`
   }
-  const maskText = (name: string, value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map((each) => maskText(name, each))
-    if (typeof value !== 'string') return value
-    const masked = replaceSpelledOut(value, (variable, secret) => hidden(`${name} ${variable}`, secret))
+  const maskText = (name: string, text: string): string => {
+    const masked = replaceSpelledOut(text, (variable, secret) => hidden(`${name} ${variable}`, secret))
     return replaceDistinctive(masked, (secret) => hidden(name, secret))
   }
-  const maskEach = (values: object, isSecret: (name: string, value: string) => boolean) =>
+  const maskOption = (name: string, value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map((each) => maskOption(name, each))
+    return typeof value === 'string' ? maskText(name, value) : value
+  }
+  const maskEach = (values: Settings, isSecret: (name: string, value: string) => boolean) =>
     Object.fromEntries(
       Object.entries(values).map(([name, value]) => [
         name,
-        isSecret(name, String(value)) ? hidden(name, String(value)) : maskText(name, value),
+        isSecret(name, String(value)) ? hidden(name, String(value)) : maskText(name, String(value)),
       ]),
     )
   return (options, compose = options.compose) => {
     const { env, settings } = options
-    const project = env && compose ? unlessThrown(() => readFileSync(resolve(folder, compose), 'utf8'), '') : ''
+    const project = compose ? unlessThrown(() => readFileSync(resolve(folder, compose), 'utf8'), '') : ''
     const texts = Object.entries(options).filter(([name]) => FREE_TEXT.includes(name))
+    // One option may spell out a secret that only another one, or the compose file, reveals.
+    noteSecrets(
+      env ?? {},
+      texts.flatMap(([, value]) => value).filter((text) => typeof text === 'string'),
+    )
+    for (const { name, value } of secretsInConfiguration(project)) noteSecret(name, value)
     return {
       ...options,
-      ...Object.fromEntries(texts.map(([name, value]) => [name, maskText(name, value)])),
+      ...Object.fromEntries(texts.map(([name, value]) => [name, maskOption(name, value)])),
       ...(env && { env: maskEach(env, (name, value) => isSecretVariable(name, value, project)) }),
       // The system's own settings have no dot, and a name such as `keys` means no secret there.
       ...(settings && {

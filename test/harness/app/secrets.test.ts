@@ -49,6 +49,11 @@ it('keeps a secret out of the name of a cell if only the environment or the comp
   expect(name).toBe('BUG=dual-write LOGIN=hidden-1 before=reset hidden-1; mysql -phidden-1')
 })
 
+it('keeps a secret out of the name of a cell if only another option reveals it', () => {
+  const { cells } = expandSuite({ app: 'STRIPE_KEY=sk_tulip12 x', matrix: { results: ['list sk_tulip12'] } })
+  expect(cells.map(({ name }) => name)).toEqual(['results=list hidden-1'])
+})
+
 it("keeps the values out of the names of a suite's cells", () => {
   const app = ['PGPASSWORD=a STRIPE_KEY=sk_a x', 'PGPASSWORD=b STRIPE_KEY=sk_a x', 'PGPASSWORD=b STRIPE_KEY=sk_b x']
   expect(expandSuite({ matrix: { app } }).cells.map(({ name }) => name)).toEqual([

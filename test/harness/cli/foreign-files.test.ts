@@ -10,8 +10,8 @@ const REFUSED = { exitCode: 2, stderr: expect.stringContaining('FOREIGN_FILES') 
 it.each([
   [RUN, 'index.html'],
   [RUN, 'latest'],
-  [['guarantees', 'figure-8'], 'guarantees.xml'],
-  [['guarantees', 'figure-8'], 'guarantees.html'],
+  [['guarantees', 'leader-crash-after-commit'], 'guarantees.xml'],
+  [['guarantees', 'leader-crash-after-commit'], 'guarantees.html'],
   [['elections'], 'elections.md'],
   [['explore'], 'latest'],
 ])("%j refuses a folder with the user's %s before it writes anything", async (command, name) => {

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { DEFAULTS } from '../../../harness/core/defaults.ts'
 import { projectPreview } from '../../../harness/scenario/attach-option.ts'
 import { drawSchedule } from '../../../harness/scenario/check-scenario.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
@@ -67,14 +66,16 @@ describe('a compose file of a known system', needs(COMPOSE), () => {
     expect(scenario.configuration.safety[0]).toMatchObject({ value, origin: expect.stringContaining(origin) })
   })
 
-  it('follows load_definitions, and keeps the identity by which baselines know it', async () => {
+  it('follows load_definitions, which also decide the identity of a cell', async () => {
     const files = { own: 'load_definitions = /b/d.json', 'd.json': '{"queues": [{"durable": true}]}' }
     const mq = { image: 'rabbitmq', scale: 3, volumes: ['./own:/a', '.:/b:ro', './data:/var/lib/rabbitmq'] }
     const { scenario } = await planned({ mq }, { system: 'rabbitmq' }, files)
     expect(scenario.settings['queue-type']).toBe('classic')
     const cell = { system: 'rabbitmq', compose: scenario.attached.compose }
-    const former = await cellRunner({ ...cell, nemesis: DEFAULTS.nemesis, settings: { 'queue-type': 'quorum' } })
-    expect((await cellRunner(cell)).identity).toEqual(former.identity)
+    const identityWith = async (type) => (await cellRunner({ ...cell, settings: { 'queue-type': type } })).identity
+    const { identity } = await cellRunner(cell)
+    expect(identity).toEqual(await identityWith('classic'))
+    expect(identity).not.toEqual(await identityWith('quorum'))
   })
 
   it.each([

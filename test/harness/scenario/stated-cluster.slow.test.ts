@@ -133,9 +133,9 @@ describe('the cluster that a file states', () => {
     expect(spec.nodes).toBeGreaterThan(1)
   })
 
-  it('leaves a cell the identity by which baselines know it', async () => {
+  it('gives a cell the identity of the cluster that it states', async () => {
     const identity = async (fields) => (await cellRunner(optionsOf('kafka', strimzi(fields)))).identity
-    expect(await identity('replicas: 1, version: 3.9.1')).toEqual(await identity(''))
+    expect(await identity('replicas: 1, version: 3.9.1')).not.toEqual(await identity(''))
   })
 })
 
