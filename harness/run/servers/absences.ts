@@ -7,7 +7,7 @@ import { type ActionTimes, type Life, SURVIVED_NS } from './causes.ts'
  * `nodes` has one node, or both ends of a link. With `isStall`, the node itself may have lost its sessions with all others, as after
  * a pause.
  */
-export type Absence = {
+export type AwayPeriod = {
   readonly nodes: readonly string[]
   readonly fromNs: number
   toNs: number
@@ -31,8 +31,8 @@ const LASTING: readonly string[] = ['pause', 'hold', 'squeeze', 'set', 'jump', '
 
 export class Absences {
   readonly #nodes: readonly string[]
-  readonly #all: Absence[] = []
-  readonly #inForce = new Map<string, readonly Absence[]>()
+  readonly #all: AwayPeriod[] = []
+  readonly #inForce = new Map<string, readonly AwayPeriod[]>()
 
   constructor(nodes: readonly string[]) {
     this.#nodes = nodes
@@ -41,7 +41,12 @@ export class Absences {
   note(step: PortStep, { beganNs, doneNs }: ActionTimes): void {
     const isKill = step.do === 'kill' || step.do === 'power'
     const isStall = STALLING.includes(step.port) && !isKill
-    const absenceOf = (nodes: readonly string[], toNs: number): Absence => ({ nodes, fromNs: beganNs, toNs, isStall })
+    const absenceOf = (nodes: readonly string[], toNs: number): AwayPeriod => ({
+      nodes,
+      fromNs: beganNs,
+      toNs,
+      isStall,
+    })
     const places = this.#placesOf(step)
     if (isKill || BRIEF.includes(step.port)) {
       this.#all.push(...places.map((nodes) => absenceOf(nodes, doneNs)))
@@ -63,9 +68,9 @@ export class Absences {
   }
 
   /** Returns true if something that the service needs was away near the end of this life. `downs` are the times of dead servers. */
-  explain(life: Life, needs: Needs, downs: readonly Absence[]): boolean {
+  explain(life: Life, needs: Needs, downs: readonly AwayPeriod[]): boolean {
     const { node, needed } = needs
-    const matters = ({ nodes, isStall }: Absence): boolean =>
+    const matters = ({ nodes, isStall }: AwayPeriod): boolean =>
       nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
     if (needed.length === 0) return false
     // Two services that die together must not excuse each other.
@@ -87,7 +92,7 @@ export class Absences {
  * A running service may notice a broken connection only when it next uses it. One that started after the absence has no such
  * connection, so it is excused only until there is a sign that the other node serves.
  */
-function isNear({ nodes, fromNs, toNs }: Absence, life: Life, { called, hasConsumers }: Needs): boolean {
+function isNear({ nodes, fromNs, toNs }: AwayPeriod, life: Life, { called, hasConsumers }: Needs): boolean {
   const { startNs, exitNs, reportedNs, servedNs = -Infinity } = life
   if (fromNs > reportedNs || exitNs > toNs + AFTERMATH_NS) return false
   const isNew = startNs > toNs

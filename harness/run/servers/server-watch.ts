@@ -10,7 +10,7 @@ import { RECOVERY_MS } from '../../core/defaults.ts'
 import { type FaultPhaseValue, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { Excuse } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
-import { type Absence, Absences } from './absences.ts'
+import { Absences, type AwayPeriod } from './absences.ts'
 import { isApplication, isUnneeded, needsOf, type WatchedServers } from './applications.ts'
 import { type CaughtUp, catchUp } from './catch-up.ts'
 import { Causes, type Life } from './causes.ts'
@@ -176,7 +176,7 @@ export class ServerWatch {
     const uncalled = needs.needed.filter((node) => !needs.called.includes(node))
     if (uncalled.length > 0 && life.servedNs === undefined && life.exitNs < START_NS) return true
     const downs = [...this.#servers].flatMap(([node, { lives }]) =>
-      lives.map(({ exitNs, backNs }): Absence => ({ nodes: [node], fromNs: exitNs, toNs: backNs ?? Infinity })),
+      lives.map(({ exitNs, backNs }): AwayPeriod => ({ nodes: [node], fromNs: exitNs, toNs: backNs ?? Infinity })),
     )
     return this.#absences.explain(life, needs, downs)
   }
