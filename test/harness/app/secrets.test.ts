@@ -44,7 +44,7 @@ it('keeps a secret out of the name of a cell if only the environment or the comp
   const environment = '    environment:\n      DB_PASSWORD: ${LOGIN:-x}\n      BUG: $BUG\n'
   writeFileSync(join(folder, 'compose.yaml'), `services:\n  db:\n${environment}`)
   noteSecrets({ MY_SECRET: 'tulip-known' })
-  const matrix = { env: [{ LOGIN: 'tulip-login', BUG: 'dual-write' }], before: ['reset tulip-known; mysql -ptulip'] }
+  const matrix = { env: [{ LOGIN: 'tulip-login', BUG: 'dual-write' }], before: ['reset tulip-known; mysql -pbulb-7'] }
   const [{ name }] = expandSuite({ compose: './compose.yaml', matrix }, {}, folder).cells
   expect(name).toBe('BUG=dual-write LOGIN=hidden-1 before=reset hidden-1; mysql -phidden-1')
 })
