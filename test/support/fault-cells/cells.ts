@@ -25,7 +25,7 @@ const STEPS = {
     {
       parallel: [
         { isolate: 'n1', for: '6s' },
-        { when: { log: 'inactive' }, hold: 'it', for: '1s' },
+        { when: { log: 'starting a new election' }, hold: 'it', for: '1s' },
       ],
       for: undefined,
     },
