@@ -5,7 +5,7 @@
  * - Every second key in use is retired, so that no write can ever hide what became of its last one.
  * - The other keys stay, because some bugs need changes on both sides of a fault. Each is only read until a read has succeeded.
  * - All retired keys are read once more, the newest first. A bad snapshot shows only on old keys, and only once its node leads.
- * - These extra reads begin only once a write has ended. A leader that is cut off may take writes for just a moment, and must get some.
+ * - These extra reads begin only after a few writes, or a failure. A leader that is cut off may take writes only briefly, and must get some.
  *
  * After the last heal all keys are retired, so that the closing phase overwrites nothing.
  */
@@ -16,6 +16,8 @@ import { keyName } from './numbered-keys.ts'
 
 /** After a fault, one in this many operations reads a key that is no longer written, until all such keys have been read. */
 const OPERATIONS_PER_REREAD = 4
+/** This many writes come before the extra reads. */
+const FIRST_WRITES = 10
 /** A write that would hit an unread key is drawn again at most this often. */
 const REDRAWS_MAX = 10
 
@@ -28,7 +30,8 @@ type State<Inner> = {
   readonly inner: Inner
   /** The number of starts and ends of faults so far. The other fields describe the time since the last one. */
   readonly changes: number
-  readonly hasWriteEnded: boolean
+  /** The number of writes that must still succeed before the extra reads begin. */
+  readonly firstWrites: number
   /** The keys that stayed in use when a fault last began or ended, and have not been read since. */
   readonly unread: readonly string[]
   /** Keys that are no longer written are re-read, newest first. This is the number of the next one, or -1 when done. */
@@ -57,22 +60,22 @@ export function sourceAcrossFaults<Inner extends Keys>(
   if (faultChanges === undefined || !canRead) return source({ ...definition, observe })
   return source<State<Inner>>({
     random: definition.random,
-    state: { inner: definition.state, changes: 0, hasWriteEnded: true, unread: [], next: -1, again: [], readers: [] },
+    state: { inner: definition.state, changes: 0, firstWrites: 0, unread: [], next: -1, again: [], readers: [] },
     draw(before, random, worker) {
       const changes = faultChanges()
       const state = changes === before.changes ? before : afterChange(before.inner, changes)
-      const { inner, hasWriteEnded, unread, next, again } = state
+      const { inner, firstWrites, unread, next, again } = state
       const reading = (key: string, change?: Partial<State<Inner>>): { request: Request; state: State<Inner> } => ({
         request: { f: 'read', value: null, key },
         state: { ...state, ...change, readers: [...state.readers, worker] },
       })
-      if (hasWriteEnded && (next >= 0 || again.length > 0) && random.integer(1, OPERATIONS_PER_REREAD) === 1)
+      if (firstWrites === 0 && (next >= 0 || again.length > 0) && random.integer(1, OPERATIONS_PER_REREAD) === 1)
         return again[0] === undefined
           ? reading(keyName(next), { next: retiredBelow(next, inner) })
           : reading(again[0], { again: again.slice(1) })
       let drawn = definition.draw(inner, random, worker)
       const isFreeWrite = ({ f, key = '' }: Request) => f !== 'read' && !unread.includes(key)
-      const mustWrite = !hasWriteEnded && drawn.request.f !== 'read'
+      const mustWrite = firstWrites > 0 && drawn.request.f !== 'read'
       for (let i = 0; mustWrite && !isFreeWrite(drawn.request) && i < REDRAWS_MAX; i++)
         drawn = definition.draw(inner, random, worker)
       const { request, state: after } = drawn
@@ -80,9 +83,9 @@ export function sourceAcrossFaults<Inner extends Keys>(
       return unread.includes(key) ? reading(key) : { request, state: { ...state, inner: after } }
     },
     observe(before, event) {
-      const { type, f, worker, key = '' } = event
-      const endsWrite = type !== 'invoke' && f !== 'read' && key !== ''
-      const state = endsWrite && !before.hasWriteEnded ? { ...before, hasWriteEnded: true } : before
+      const { type, worker, key = '' } = event
+      const state =
+        before.firstWrites === 0 ? before : { ...before, firstWrites: writesLeft(before.firstWrites, event) }
       if (type === 'invoke' || !state.readers.includes(worker)) return { ...state, inner: observe(state.inner, event) }
       const isInUse = state.inner.slots.some(({ number }) => keyName(number) === key)
       return {
@@ -94,6 +97,11 @@ export function sourceAcrossFaults<Inner extends Keys>(
       }
     },
   })
+}
+
+function writesLeft(left: number, { type, f, worker }: GeneratorEvent): number {
+  if (type === 'invoke' || worker === 'nemesis') return left
+  return type === 'ok' ? left - Number(f !== 'read') : 0
 }
 
 /** A failed operation costs the checker nothing, so it does not count towards the limit of operations on its key. */
@@ -114,7 +122,15 @@ function afterChange<Inner extends Keys>(before: Inner, changes: number): State<
   const inner = withFreshKeys(before, (slot, place) => place % 2 === 0 && slot.operations > 0)
   const { slots, nextKey } = inner
   const unread = slots.flatMap(({ number, operations }) => (operations > 0 ? keyName(number) : []))
-  return { inner, changes, hasWriteEnded: false, unread, next: retiredBelow(nextKey, inner), again: [], readers: [] }
+  return {
+    inner,
+    changes,
+    firstWrites: FIRST_WRITES,
+    unread,
+    next: retiredBelow(nextKey, inner),
+    again: [],
+    readers: [],
+  }
 }
 
 function retiredBelow(limit: number, { slots }: Keys): number {
