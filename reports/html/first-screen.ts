@@ -263,6 +263,7 @@ function guarantees(record: RunRecord): Content {
 function expectation(record: RunRecord): Content {
   const text = expectationText(record)
   if (text === undefined || record.expectationMet === undefined) return undefined
+  if (record.scenario.expect === undefined) return html`<p class="lead"><b>As expected</b>: the run shows ${text}.</p>`
   const found = foundInstead(record)
   const instead = found !== '' && `, but it found ${found}`
   return record.expectationMet

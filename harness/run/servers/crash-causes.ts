@@ -3,6 +3,7 @@ import type { PortStep } from '../../contracts/ports.ts'
 import type { ErrorKind } from '../../core/crashes/expected.ts'
 import { type FaultPhaseValue, isClientOp, type Op } from '../../core/history/op.ts'
 import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
+import type { Life } from './causes.ts'
 
 /** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
 type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
@@ -11,9 +12,7 @@ type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
 type Span = { readonly cause: Cause; readonly nodes?: readonly string[]; readonly from: number; to: number }
 
 /** A server is away from its exit until its next start. */
-export type Absence = {
-  readonly exitNs: number
-  readonly nextStartNs?: number
+export type EndedLife = Pick<Life, 'exitNs' | 'nextStartNs'> & {
   readonly node: string
   readonly cause: Excuse | 'kill' | undefined
 }
@@ -75,10 +74,10 @@ export class CrashCauses {
   }
 
   /** Ends a history that began at `zeroMs` on the wall clock. Without that time, the cluster never got beyond its start. */
-  settle(zeroMs: number, absences: readonly Absence[]): void {
+  settle(zeroMs: number, exits: readonly EndedLife[]): void {
     if (Number.isNaN(zeroMs)) return
     for (const id of this.#inForce.keys()) this.#end(id, this.#lastNs)
-    for (const { node, cause, exitNs, nextStartNs = this.#lastNs } of absences) {
+    for (const { node, cause, exitNs, nextStartNs = this.#lastNs } of exits) {
       this.#add({ cause: 'lost-peer', from: exitNs, to: nextStartNs + AFTERMATH_NS })
       if (cause === 'partition' || cause === 'clock')
         this.#add({ cause: 'exit', nodes: [node], from: exitNs - PROMPTLY_NS, to: exitNs + STAMP_DELAY_NS })

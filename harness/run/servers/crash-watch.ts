@@ -9,7 +9,7 @@ import { type LogPattern, regExpOf } from '../../core/log-pattern.ts'
 import type { NodeRole } from '../../core/roles.ts'
 import { linesOfLog } from '../store/log-file.ts'
 import type { WatchedServers } from './applications.ts'
-import { type Absence, CrashCauses } from './crash-causes.ts'
+import { CrashCauses, type EndedLife } from './crash-causes.ts'
 
 export type CrashFindings = { readonly crashes?: Crashes | undefined; readonly doubts: readonly Doubt[] }
 
@@ -40,7 +40,12 @@ export class CrashWatch {
    * `folder` has each node's log as NODE/server.log, and `zeroAt` is the wall clock time at which the history began. With
    * `whyUnsaved`, the logs may be incomplete.
    */
-  read(folder: string, zeroAt: string | undefined, whyUnsaved?: string, exits: readonly Absence[] = []): CrashFindings {
+  read(
+    folder: string,
+    zeroAt: string | undefined,
+    whyUnsaved?: string,
+    exits: readonly EndedLife[] = [],
+  ): CrashFindings {
     const { scenario, system } = this.#subject
     const failsOnCrash = scenario.failsOnCrash !== false
     const tally = new CrashTally()
@@ -140,7 +145,8 @@ function firstOf({ stamp, number }: StampedLine, lines: readonly string[], { nod
 }
 
 function adviceFor(name: string): string {
-  return `Read the crash's report in the server's log. To accept this crash, add \`--known ${name}=REASON\`, or in a suite or in code \`known: { '${name}': 'REASON' }\``
+  const lines = `\`--known ${name}=REASON\`, or in a suite or a test \`known: { '${name}': 'REASON' }\``
+  return `Read the crash's report in the server's log. To accept this crash, add ${lines}`
 }
 
 function doubtsOf(crashes: Crashes | undefined, failsOnCrash: boolean): readonly Doubt[] {

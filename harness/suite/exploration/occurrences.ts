@@ -53,6 +53,7 @@ export function occurrencesIn(run: Judged, system: System): readonly Occurrence[
   const { record } = run
   const failures = failuresOf(record)
   const crashes = crashesOf(record)
+    .filter(({ isOfPattern }) => isOfPattern || record.scenario.failsOnCrash !== false)
     .filter((crash, _, all) => !all.some((earlier) => isPassedOn(earlier, crash)))
     .map((crash) => ({ crash, fatal: failuresWith(crash, failures, record) }))
   const unexplained = failures.filter((failure) => !crashes.some(({ fatal }) => fatal.includes(failure)))

@@ -140,6 +140,10 @@ describe('the findings of one run', () => {
     expect(found(run, { settings: { 'file-system': rules } })[0].isAfterStrictLoss).toBe(isAfter)
   })
 
+  it('include no crash if the user has turned failOnCrash off', () => {
+    expect(found({ crashes: crashAt(14) }, { failsOnCrash: false })).toEqual([])
+  })
+
   it('are one if a crash ended its server, which then stayed down', () => {
     const [only, ...others] = found({ ...doubting(EXITED, DOWN), crashes: crashAt(14), exits: exitsAt(14.2) })
     expect([only.name, only.headline, only.rows.length, others]).toEqual([
