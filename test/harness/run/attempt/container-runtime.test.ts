@@ -3,7 +3,7 @@ import { ScriptConductor } from '../../../../harness/conductor/script-conductor.
 import type { AsyncClient, ClientRequest, Completion } from '../../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../../harness/contracts/cluster.ts'
 import { verbsFor } from '../../../../harness/contracts/plan.ts'
-import { ANY_CLIENT, ANY_CLIENT, type Script } from '../../../../harness/contracts/script.ts'
+import { ANY_CLIENT, type Script } from '../../../../harness/contracts/script.ts'
 import {
   begin,
   finish,
