@@ -130,7 +130,7 @@ export const CASES = {
   'power-tutorial': tutorial('yes', ({ verdict }) => verdict === 'valid'),
   'power-image-volume': runs(
     storeWithVolume,
-    `--set fsync=no --set check=durability ${BRIEFLY}`,
+    `--set fsync=no --set check=durability --set quiet=2s ${BRIEFLY}`,
     shows('lost-write'),
     ONE,
   ),
