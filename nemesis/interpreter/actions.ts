@@ -136,8 +136,8 @@ export function* choose(
 }
 
 /**
- * Injects a step's fault, and returns once it is in force. Returns undefined if the plan replays a run that skipped
- * this fault. A caller that has already chosen the nodes passes them in `chosen`.
+ * Injects a step's fault, and returns once it is in force, or once a slow one has begun in the background. Returns undefined
+ * if the plan replays a run that skipped this fault. A caller that has already chosen the nodes passes them in `chosen`.
  */
 export function* inject(
   stage: Stage,
@@ -147,8 +147,7 @@ export function* inject(
   chosen?: ChosenSides,
 ): Task<ActiveFault | undefined> {
   const { host, faults } = stage
-  const type =
-    action.do === 'cut' && action.port !== undefined && !action.resets ? `${verbOf(action)}-port` : verbOf(action)
+  const type = typeOf(action)
   if (faults.active.length >= ACTIVE_MAX)
     throw new Mistake(`${ACTIVE_MAX} faults are in force at once`, 'Add `for` or `heal`.')
   if ((action.flapNs ?? FLAP_MIN_NS) < FLAP_MIN_NS) throw new Mistake('a flap needs at least 1 ms')
@@ -199,6 +198,11 @@ export function* inject(
     held: trap?.held,
   }
   return yield* faults.inject(injection, due.background)
+}
+
+/** Returns the name of the family that carries out the action. */
+function typeOf(action: FaultAction): string {
+  return action.do === 'cut' && action.port !== undefined && !action.resets ? `${verbOf(action)}-port` : verbOf(action)
 }
 
 function verbOf(action: FaultAction): string {
