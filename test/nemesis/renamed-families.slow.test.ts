@@ -13,7 +13,7 @@ import { familiesOf, ran, withFiles } from '../support/plan-runs.ts'
 const copyOf = (type) => `
 import { faultFamily } from '${new URL('../../nemesis/index.ts', import.meta.url)}'
 const { group, onRealFiles, parameters, ...family } = faultFamily('${type}')
-export default { ...family, type: 'mine' }`
+export default { ...family, type: 'mine', ...(parameters?.spread && { parameters: { spread: parameters.spread } }) }`
 
 const clientOpsOf = ({ history }) => history.split('\n').filter((line) => !line.includes('"process":"nemesis"'))
 const hitsOf = ({ record }) =>

@@ -25,13 +25,19 @@ export const ORIGINS = {
   },
 }
 
+/** Numbers the faults in the order in which they appear, because overtime leaves gaps in their numbers. */
+function renumbered(history) {
+  const numbers = [...new Set(history.match(/"fault":\d+/g))]
+  return history.replaceAll(/"fault":\d+/g, (found) => `"fault":${numbers.indexOf(found)}`)
+}
+
 /** Makes a simulated run, and then one with the plan that it wrote. Returns both histories, and the first run's record. */
 export async function runAndRepeat(options, out) {
   const { nemesis: _, intensity: __, time: ___, ...others } = options
   const first = await run({ ...options, out })
   const second = await run({ ...others, nemesis: join(first.directory, 'plan.yaml'), out })
   const [history, repeated] = [first, second].map(({ directory }) =>
-    readFileSync(join(directory, 'history.jsonl'), 'utf8'),
+    renumbered(readFileSync(join(directory, 'history.jsonl'), 'utf8')),
   )
   return { history, repeated, record: first.record, again: second.record }
 }

@@ -26,11 +26,6 @@ const SUSPICIOUS_MS = 15_000
 const READS_ALONE_MS = 5_000
 /** A delay of packets can choke a store, so an outage under it proves nothing. It is removed after this long. */
 const DELAYED_OUTAGE_MS = 5_000
-/** An election may end just before the first write by chance, but hardly this often. */
-const REVIVALS_MIN = 3
-const NO_NO_OP =
-  'Reads often failed until ordeal sent a write. Check that a new leader appends an entry of its own (Raft paper, section 8), ' +
-  'and that the client does not report a missing key as an error.'
 const WRITES_FIRST = 'Reads failed until a write succeeded, so later waits began with writes.'
 const TIMEOUT_IN_OUTAGES = 3
 /** Broken nodes may answer each other without end. Simulating that for minutes would take gigabytes. */
@@ -52,8 +47,6 @@ export class StallWatch {
   #overloadedMs = 0
   /** The failed requests since `#outageFromNs`. */
   #failures: ClientOp[] = []
-  /** Counts the outages that ended at the first write, less the other long ones. */
-  #revivals = 0
   #writtenKey: string | undefined
   /** This is set once an outage has ended at the first write. */
   #needsWrite = false
@@ -95,8 +88,7 @@ export class StallWatch {
   }
 
   get warnings(): readonly string[] {
-    if (this.#needsWrite) return [WRITES_FIRST]
-    return this.#revivals < REVIVALS_MIN ? [] : [NO_NO_OP]
+    return this.#needsWrite ? [WRITES_FIRST] : []
   }
 
   isRepeated(name: StallName): boolean {
@@ -173,9 +165,7 @@ export class StallWatch {
   #noteWrite({ f, node, key, time }: ClientOp): void {
     const refused = this.#failures.filter((op) => op.node === node)
     if (refused.length > 0 && this.outageMs > READS_ALONE_MS / 2) {
-      const isRevival = this.#readNs <= this.#outageFromNs && refused.every((op) => op.f === 'read')
-      this.#revivals += isRevival ? 1 : -1
-      this.#needsWrite ||= isRevival
+      this.#needsWrite ||= this.#readNs <= this.#outageFromNs && refused.every((op) => op.f === 'read')
     }
     if (f === 'write') this.#writtenKey ??= key
     if (this.stall === undefined) this.#longestOutageNs = Math.max(this.#longestOutageNs, time - (this.#servedNs ?? 0))

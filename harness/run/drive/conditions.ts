@@ -75,7 +75,8 @@ export class ConditionLog {
   }
 
   conclude(leaders: LeaderLog, endNs: number, exits: Conditions['exits'] = []): Conditions {
-    const changes = this.#changes.filter(({ timeNs }) => timeNs <= endNs).sort((a, b) => a.timeNs - b.timeNs)
+    // In the simulator, the first cut of the epilogue may come at the very end of the history.
+    const changes = this.#changes.filter(({ timeNs }) => timeNs < endNs).sort((a, b) => a.timeNs - b.timeNs)
     const harms = new Map<string, Harm>()
     const majorities: Majority[] = [{ timeNs: 0, nodes: this.#nodes }]
     const notLeading: (Period & { node: string })[] = []

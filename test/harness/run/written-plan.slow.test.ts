@@ -28,7 +28,7 @@ describe('the plan that a simulated run writes', () => {
     expect(record.faults.length).toBeGreaterThan(2)
     expect(repeated === history).toBe(true)
     const injected = again.steps.filter(({ did }) => did === 'inject').map(({ fault }) => fault)
-    expect(injected).toEqual(record.faults.filter(({ phases }) => 'applied' in phases).map(({ fault }) => fault))
+    expect(injected).toEqual(record.faults.flatMap(({ phases }, number) => ('applied' in phases ? number : [])))
   })
 
   it('keeps the length of a run that lasted until its plan ended', async () => {

@@ -63,7 +63,8 @@ function overlapping(seed: number, count: number, families: readonly FaultFamily
     const family = families.find(({ type }) => type === planned.fault.type) as FaultFamily
     inForce = inForce.filter((other) => other.planned.atNs + other.planned.durationNs > planned.atNs)
     const hit = resolve(planned.fault, leaders.pick(nodes), planned.id, inForce)
-    if (hit === undefined) expect(isRole(planned.fault.target) || count % 2 === 0).toBe(true)
+    // A fault avoids the nodes on which another one would keep it from testing anything, and may then find none.
+    if (hit === undefined) expect(isRole(planned.fault.target) || count % 2 === 0 || inForce.length > 0).toBe(true)
     else inForce.push({ family, planned, hit })
     return inForce.map((each) => ({ family: each.family, fault: each.planned.fault, hit: each.hit }))
   })

@@ -87,7 +87,21 @@ describe('the closing reads', () => {
   })
 
   it('show that a read was only stale, so that no fact claims a loss', () => {
-    const record = attempt(FORM, LOCAL_READS)
+    // Reads return the first value from the restart of a follower until the healing.
+    const disguise = (real) => {
+      let [first, starts] = [undefined, 0]
+      const perform = (step) => {
+        starts += Number(step.do === 'start')
+        return real.ports.perform(step)
+      }
+      const lagging = answering((answer, { f, key }) => {
+        if (key !== 'k' || answer.type !== 'ok') return answer
+        if (f === 'write') first ??= answer
+        return f === 'read' && starts === 1 ? first : answer
+      })
+      return { ...lagging(real), ports: { ...real.ports, perform } }
+    }
+    const record = attempt(FORM, { disguise })
     expect([record.verdict, record.violations, refutedIn(record)]).toEqual(['invalid', ['stale-read'], []])
     expect(record.damage).toMatchObject({ kind: 'stale', wasSeenLater: true })
   })

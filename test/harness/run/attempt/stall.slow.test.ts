@@ -83,13 +83,17 @@ describe('a connected majority that commits no write', () => {
 
   it.each([
     ['it serves just in time', { isRefused: (_, seconds) => seconds < 115 }],
-    ['only its reads fail', { isRefused: ({ f }) => f === 'read' }],
     ['a node is a bridge', { grudge: { n1: ['n2'], n2: ['n1'] } }],
     ['a link works one way', { grudge: { n1: ['n2'], n3: ['n2'] } }],
     ['TCP may still back off', { recoveryTime: '5s', cutMs: 30_000, isRefused: (_, seconds) => seconds < 30 }],
   ])('has not stalled if %s', (_, how) => {
     const record = stalled(how)
     expect([record.verdict, record.stall, isRetried(record, 1)]).toEqual(['unknown', undefined, true])
+  })
+
+  it('has not stalled if only its reads fail, because the wait begins with a write', () => {
+    const record = stalled({ isRefused: ({ f }) => f === 'read' })
+    expect([record.verdict, record.stall]).toEqual(['valid', undefined])
   })
 
   it.each(['CLIENT_DIED', 'CLIENT_STARTING'])(
@@ -297,7 +301,7 @@ it.each([FORM, `${SURVIVES}:first-read`])('%s holds without a no-op, and warns o
   const [form] = prepareAttempts([name], { system: 'raft-kv', set: ['bug=no-entry-at-election'] }, 1)
   expect(recordOf(simulateTry(form))).toMatchObject({
     verdict: 'valid',
-    warnings: [expect.stringContaining('until ordeal sent a write')],
+    warnings: [expect.stringContaining('until a write succeeded')],
   })
 })
 
