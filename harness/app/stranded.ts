@@ -35,7 +35,7 @@ export type WorkingApp = {
 }
 
 /** `step` is the index of the step that is blamed. `cure` is the last thing that ordeal did while the input still had no result. */
-type Stranded = { readonly step: number; readonly waitedMs: number; cure: string }
+type Stranded = { readonly step: number; readonly waitedMs: number; readonly healedNs: number; cure: string }
 
 export class StrandedWork {
   readonly #app: WorkingApp
@@ -43,6 +43,8 @@ export class StrandedWork {
   readonly #stranded = new Map<SentInput, Stranded>()
   /** The present or the last period without a fault. */
   #calmMs = { from: 0, to: Infinity }
+  /** The same period's start, in the time of the history. */
+  #healedNs = 0
 
   constructor(app: WorkingApp) {
     this.#app = app
@@ -50,9 +52,9 @@ export class StrandedWork {
 
   /** The caller passes every recorded op. */
   note(op: Op): void {
-    const wasCalm = this.#calm.sinceNs !== undefined
     if (this.#calm.note(op) !== undefined) this.#calmMs.to = performance.now()
-    else if (!wasCalm && this.#calm.sinceNs !== undefined) this.#calmMs = { from: performance.now(), to: Infinity }
+    else if ((this.#calm.sinceNs ?? 0) > this.#healedNs) this.#calmMs = { from: performance.now(), to: Infinity }
+    this.#healedNs = this.#calm.sinceNs ?? this.#healedNs
   }
 
   /** True while the next fault must wait. One input that has waited in vain decides the run, so no later fault waits for another. */
@@ -82,6 +84,7 @@ export class StrandedWork {
         const found = {
           step: input.missingSince ?? 0,
           waitedMs: this.#waitedMs(input),
+          healedNs: this.#healedNs,
           ...this.#stranded.get(input),
           cure,
         }
@@ -101,11 +104,13 @@ export class StrandedWork {
       const inputs = all.length === 1 ? '1 input' : `${all.length} inputs`
       const seconds = Math.floor(all.reduce((least, { waitedMs }) => Math.min(least, waitedMs), Infinity) / 1000)
       const cures = [...new Set(all.map(({ cure }) => cure))].join(' or ')
-      return because(
+      const fromNs = all[0]?.healedNs ?? 0
+      const doubt = because(
         'stranded-work',
         `after ${name === 'faults' ? 'the faults' : `the step ${name}`}, ${inputs} had no result for ${seconds} s with no fault in force, ` +
           `and got one only after ordeal had ${cures}`,
       )
+      return { ...doubt, period: { fromNs, toNs: fromNs + seconds * 1e9 } }
     })
   }
 

@@ -5,6 +5,7 @@ import type { ContainerSystem } from '../contracts/container-system.ts'
 import { formatDurationMs } from '../core/duration.ts'
 import { invariant } from '../core/errors.ts'
 import type { RunObserver } from '../observers/run-observer.ts'
+import { RETRY_MS } from '../run/drive/effect-waits.ts'
 import type { BegunRun } from '../run/run-scenario.ts'
 import { undoLater } from '../runtime/host/cleanup.ts'
 import { App } from './app.ts'
@@ -33,7 +34,7 @@ export async function withService(
     onWait('preparing the brokers for the service')
     const service = await prepareTest(app, support, hosts)
     app.recoveryMs = service.recoveryMs
-    app.outboxPatienceMs = Math.max(outboxTimeOf(app), run.scenario.recoveryMs ?? 0)
+    app.outboxPatienceMs = Math.max(outboxTimeOf(app), run.scenario.recoveryMs ?? RETRY_MS)
     const faultFree = await runFaultFreePhase(service, onWait)
     const load = new Load(service.feed)
     const cluster = {

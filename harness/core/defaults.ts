@@ -11,7 +11,7 @@ export const DEFAULTS = {
   clientRecovery: '30s',
 } as const
 
-/** The default of `--recovery-time`: how long a system gets, after the last fault, to work again as it did at first. */
+/** The default of `--recovery-time`: how long a system gets, after a fault, to work again as it did at first. */
 export const RECOVERY_MS = 60_000
 
 /** Returns how much longer than its `--time` a real run may go on, so that each requested fault comes. */

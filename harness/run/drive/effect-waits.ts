@@ -9,6 +9,9 @@ import type { Awaited, Standstill } from './standstill-watch.ts'
 /** An input that is sent this soon after a heal may still meet the fault's damage, such as a dead connection in a pool. */
 export const AFTERMATH_NS = 1e9
 
+/** A short quiet time may be meant only for the end of a run, so a retry gets at least this long, unless the user gives a recovery time. */
+export const RETRY_MS = 10_000
+
 export class EffectWaits implements Awaited {
   readonly #work: WorkWatch
   readonly #mayLose: boolean
@@ -26,7 +29,7 @@ export class EffectWaits implements Awaited {
     const { consumers, each, quietMs, watchMs = 0, withinMs = 0 } = effectRulesOf(settings)
     this.#work = new WorkWatch(consumers)
     this.#mayLose = each === 'at-most-once'
-    this.#strandedNs = Math.max(quietMs, watchMs, withinMs, recoveryMs ?? 0) * 1e6
+    this.#strandedNs = Math.max(quietMs, watchMs, withinMs, recoveryMs ?? RETRY_MS) * 1e6
     this.#stuckNs = Math.max(this.#strandedNs, (recoveryMs ?? RECOVERY_MS) * 1e6)
   }
 
