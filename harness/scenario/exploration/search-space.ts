@@ -13,6 +13,7 @@ import { spelled } from '../configure.ts'
 import { survivesRestart } from '../default-faults.ts'
 import { loadRunPreparer, type RunPreparer } from '../prepare-run.ts'
 import type { ScenarioOptions } from '../scenario-options.ts'
+import { refuseUnfitOptions } from '../unfit-options.ts'
 import { Draft, draftOrError, type Fixed } from './draft.ts'
 
 export type SearchSpace = {
@@ -42,6 +43,7 @@ export async function loadSearchSpace({ powerLoss, upgradeTo, ...typed }: Scenar
     throw new UsageError('BAD_OPTION', `${system.name} is simulated, and this explores real clusters`, {
       hint: 'In a suite, write `campaign: true` for a simulated system.',
     })
+  if (powerLoss) refuseUnfitOptions(system, running ?? {}, { powerLoss })
   // A run falls back to another version if it must, whereas all runs of an exploration must test the same.
   const [version] = versionsToTry(system, typed, running)
   // An upgrade is one fault among many, unless the user has chosen the faults too.

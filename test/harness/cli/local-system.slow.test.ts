@@ -111,7 +111,7 @@ describe('a system of local processes', needs(LINUX), () => {
     ['start: () => ({})', [], 4, /start\(\): the field 'command' is missing/],
     ['start: undefined', [], 4, /local.mjs: defineSystem\(\): the field 'start' is missing/],
     ["image: 'store'", [], 4, /local.mjs: defineSystem\(\): image/],
-    ['', ['--node-memory', '1g'], 2, /runs as local processes/],
+    ['', ['--node-memory', '1g'], 2, /--node-memory does not apply to local processes/],
   ])(
     'fails with a specific error and exit code for the definition %s and the arguments %j',
     async (fields, args, code, why) => {

@@ -97,9 +97,9 @@ describe('a plan as --nemesis', () => {
     expect(await ordealHere(['run', ...args])).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(message) })
   })
 
-  it('is reported if a second --nemesis replaces it', async () => {
-    const { stderr } = await ordealHere(['run', '--nemesis', 'failover', '--nemesis', 'kill', '--dry-run'])
-    expect(stderr).toContain('join them with a comma')
+  it('cannot be replaced by a second --nemesis', async () => {
+    const { exitCode, stderr } = await ordealHere(['run', '--nemesis', 'failover', '--nemesis=kill', '--dry-run'])
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('join them with a comma')])
   })
 
   it('may have commas, brackets and apostrophes inside', () => {

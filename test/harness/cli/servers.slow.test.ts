@@ -94,10 +94,10 @@ describe('ordeal run --servers', () => {
     }
   })
 
-  it('warns that it does not limit the servers', async () => {
+  it('refuses to limit the servers', async () => {
     const { args } = await store('')
-    const { stderr } = await ordealHere([...args, ...'--node-memory 1g --nemesis none --time 1s'.split(' ')])
-    expect(stderr).toContain('warning: --node-memory does not apply')
+    const { exitCode, stderr } = await ordealHere([...args, ...'--node-memory 1g --nemesis none --time 1s'.split(' ')])
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining('--node-memory does not apply')])
   })
 
   it('reports at once that the client command does not exist', async () => {

@@ -175,9 +175,9 @@ describe('the user’s settings', () => {
     expect(() => planned('kafka', { clientConfig, workload: 'exactly-once' })).toThrow(`excludes client.${line}`)
   })
 
-  it('name no version for a user’s cluster, unless one was typed', () => {
+  it('name no version for a user’s cluster, and refuse one that was typed', () => {
     expect(replayCommand(planned('kafka', {}, RUNNING))).not.toContain('--version')
-    expect(replayCommand(planned('kafka', { version: '3.9.1' }, RUNNING))).toContain('--version 3.9.1')
+    expect(() => planned('kafka', { version: '3.9.1' }, RUNNING)).toThrow('--version does not apply')
   })
 
   it('yield to --set, which the replay command repeats without any default', () => {
