@@ -156,13 +156,13 @@ describe('the watch on the servers of an attempt', () => {
       },
       async saveLogs(directory) {
         mkdirSync(join(directory, 'n3'), { recursive: true })
-        writeFileSync(join(directory, 'n3/server.log'), 'serving\npanic: bad index\n')
+        writeFileSync(join(directory, 'n3/server.log'), log)
       },
     }
   }
 
   it("expects the script's kills, and ordeal's own at the end", async () => {
-    const { record } = await attempt(scenario(sampleScript), watched(false))
+    const { record } = await attempt(scenario(sampleScript), watched(false, 'serving\n'))
     expect([record.verdict, record.exits, record.notChecked]).toEqual(['valid', undefined, undefined])
   })
 
@@ -194,7 +194,8 @@ describe('the watch on the servers of an attempt', () => {
 
   it('quotes the saved log of a server that crashed, and allows no other try', async () => {
     const { record } = await attempt(scenario(sampleScript, 'refuted'), watched(true))
-    expect(record.doubts.at(-1)).toEqual({
+    expect(record.doubts.at(-1).code).toBe('crash')
+    expect(record.doubts.at(-2)).toEqual({
       code: 'unexpected-exit',
       sentence: expect.stringMatching(/^n3 exited at .* with exit code 2/),
       log: { node: 'n3', lines: ['serving', 'panic: bad index'] },
