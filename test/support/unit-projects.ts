@@ -48,6 +48,9 @@ const OWN_PROCESS = [
   'test/harness/cli/received-folders.slow.test.ts',
   'test/harness/runtime/docker/engine/engine-context.test.ts',
   'test/harness/runtime/docker/engine/engine.test.ts',
+  // They make common words such as 'secret' known as passwords, which the process then hides everywhere.
+  'test/harness/core/secrets.test.ts',
+  'test/harness/app/secrets.test.ts',
   // It measures the heap after full garbage collections.
   'test/harness/generator/memory.slow.test.ts',
 ]
