@@ -16,7 +16,7 @@ import type { Conditions } from '../core/outages/outage.ts'
 import type { RaftEvidence } from '../core/raft/evidence.ts'
 import type { LoggedWrite } from '../core/raft/log.ts'
 import type { Terms } from '../core/raft/terms.ts'
-import type { Removals } from '../core/results/declared.ts'
+import type { RecordRemovals } from '../core/results/declared.ts'
 import type { Sighting } from '../core/results/record.ts'
 import type { Anomaly, CheckResult, DamageKind } from '../core/verdict.ts'
 import type { Windows } from '../core/windows.ts'
@@ -61,7 +61,7 @@ export type RunFacts = {
   /** What the final reads lack is lost only if they went on for this long. It is Infinity if nobody has stated a bound. */
   readonly silenceMs?: number | undefined
   /** The ways in which the settings let an acknowledged record disappear. */
-  readonly removals?: Removals | undefined
+  readonly removals?: RecordRemovals | undefined
   /** One log orders the writes and compare-and-sets of all keys. */
   readonly hasOneLog?: true | undefined
   /**

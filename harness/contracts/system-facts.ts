@@ -7,7 +7,7 @@ import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { LogRules } from '../core/log-pattern.ts'
 import type { Moments } from '../core/plan/aimed.ts'
-import type { PromiseRow, Removals } from '../core/results/declared.ts'
+import type { PromiseRow, RecordRemovals } from '../core/results/declared.ts'
 import type { Roles } from '../core/roles.ts'
 import type { ObjectKind } from '../core/topology.ts'
 import type { Variations } from '../core/variations.ts'
@@ -110,7 +110,7 @@ export type SystemFacts = {
    */
   readonly readsMayBeOld?: (settings: Settings) => boolean
   /** Says how these settings let an acknowledged record disappear, so that it is not called lost. */
-  readonly removals?: (settings: Settings) => Removals | undefined
+  readonly removals?: (settings: Settings) => RecordRemovals | undefined
   /** The system's word for a log of records, such as 'topic'. Reports use it in their example. */
   readonly logNoun?: string
   /** The kinds of object that the workload `topology` makes. The first must have a leader, if faults are to find one. */

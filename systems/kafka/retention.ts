@@ -1,6 +1,6 @@
 /** Finds the settings with which Kafka or its producer rightly makes an acknowledged record disappear. */
 import type { Settings } from '../../harness/contracts/options.ts'
-import type { Removals } from '../../harness/core/results/declared.ts'
+import type { RecordRemovals } from '../../harness/core/results/declared.ts'
 import { keysOf } from './topic-settings.ts'
 
 /** A run may write this many bytes to a topic. */
@@ -13,14 +13,14 @@ const UNITS_MS = [
   ['server.log.retention.hours', 3_600_000],
 ] as const
 
-export function removals(settings: Settings): Removals | undefined {
+export function removals(settings: Settings): RecordRemovals | undefined {
   const retention = retentionOf(settings)
   const resends = settings['retries'] === 'on' && settings['idempotent'] !== 'on'
   return retention || resends ? { ...(retention && { retention }), ...(resends && { resends }) } : undefined
 }
 
 /** A negative value sets no limit. */
-function retentionOf(settings: Settings): Removals['retention'] {
+function retentionOf(settings: Settings): RecordRemovals['retention'] {
   const bySize = keysOf('retention.bytes').find((name) => name in settings) ?? ''
   const bytes = Number(settings[bySize])
   if (bytes >= 0 && bytes < REACHABLE_BYTES) return { setting: `${bySize}=${bytes}`, afterMs: 0 }

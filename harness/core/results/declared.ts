@@ -84,7 +84,7 @@ export type AppliedSettings = {
 }
 
 /** The ways in which the settings let an acknowledged record of a log disappear without a loss. */
-export type Removals = {
+export type RecordRemovals = {
   /** With this assignment, the broker may delete the beginning of a log once that is `afterMs` old. */
   readonly retention?: { readonly setting: string; readonly afterMs: number }
   /** A producer may store a record twice, so the copy of a tombstone may delete a newer value. */
@@ -104,7 +104,7 @@ export type Declared = {
   /** In the test of a service, how to fix each mistake on this broker. */
   readonly serviceFixes?: { readonly [mistake: string]: string }
   readonly readsMayBeOld?: true
-  readonly removals?: Removals
+  readonly removals?: RecordRemovals
   readonly hasOneLog?: true
   readonly bindingsMayLag?: true
   readonly isolation?: IsolationName
