@@ -134,7 +134,7 @@ describe('the tries of an attempt', () => {
 
 describe('the watch on the servers of an attempt', () => {
   /** Reports every kill as an engine does, also ordeal's own before it copies the logs. n3 crashes at the first start. */
-  function watched(crashes: boolean): ScriptCluster {
+  function watched(crashes: boolean, log = 'serving\npanic: bad index\n'): ScriptCluster {
     const cluster = scriptCluster(3)
     const watchers = []
     const report = (change, node) => {
