@@ -18,8 +18,8 @@ import { keyName } from './numbered-keys.ts'
 const OPERATIONS_PER_REREAD = 4
 /** This many writes come before the extra reads. */
 const FIRST_WRITES = 10
-/** A write that would hit an unread key is drawn again at most this often. */
-const REDRAWS_MAX = 10
+/** Each of those is drawn at most this often, to find one that can take effect. */
+const REDRAWS_MAX = 30
 
 type Slot = { readonly number: number; readonly operations: number; readonly given: readonly number[] }
 
@@ -74,7 +74,8 @@ export function sourceAcrossFaults<Inner extends Keys>(
           ? reading(keyName(next), { next: retiredBelow(next, inner) })
           : reading(again[0], { again: again.slice(1) })
       let drawn = definition.draw(inner, random, worker)
-      const isFreeWrite = ({ f, key = '' }: Request) => f !== 'read' && !unread.includes(key)
+      // A fresh key would refuse a compare-and-set.
+      const isFreeWrite = ({ f, key = '' }: Request) => f !== 'read' && f !== 'cas' && !unread.includes(key)
       const mustWrite = firstWrites > 0 && drawn.request.f !== 'read'
       for (let i = 0; mustWrite && !isFreeWrite(drawn.request) && i < REDRAWS_MAX; i++)
         drawn = definition.draw(inner, random, worker)
@@ -84,8 +85,7 @@ export function sourceAcrossFaults<Inner extends Keys>(
     },
     observe(before, event) {
       const { type, worker, key = '' } = event
-      const state =
-        before.firstWrites === 0 ? before : { ...before, firstWrites: writesLeft(before.firstWrites, event) }
+      const state = withFirstWrite(before, event)
       if (type === 'invoke' || !state.readers.includes(worker)) return { ...state, inner: observe(state.inner, event) }
       const isInUse = state.inner.slots.some(({ number }) => keyName(number) === key)
       return {
@@ -99,9 +99,12 @@ export function sourceAcrossFaults<Inner extends Keys>(
   })
 }
 
-function writesLeft(left: number, { type, f, worker }: GeneratorEvent): number {
-  if (type === 'invoke' || worker === 'nemesis') return left
-  return type === 'ok' ? left - Number(f !== 'read') : 0
+/** A leader that is cut off may have acknowledged one of the first writes, so no other write may hide it before a read. */
+function withFirstWrite<Inner>(state: State<Inner>, { type, f, worker, key }: GeneratorEvent): State<Inner> {
+  if (state.firstWrites === 0 || type === 'invoke' || worker === 'nemesis') return state
+  if (type !== 'ok') return { ...state, firstWrites: 0 }
+  if (f === 'read' || key === undefined) return state
+  return { ...state, firstWrites: state.firstWrites - 1, unread: [...state.unread, key] }
 }
 
 /** A failed operation costs the checker nothing, so it does not count towards the limit of operations on its key. */

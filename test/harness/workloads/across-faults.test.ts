@@ -38,6 +38,12 @@ describe.each(['register', 'plain-register', 'counter', 'plain-set', 'list'])('%
     expect(writes(unanswered)).toBeGreaterThan(0.7 * writes(before))
   })
 
+  it('reads the key of its first write after a fault before it writes that key again', () => {
+    const first = after.findIndex(({ f }) => f !== 'read')
+    const later = (ops, from) => ops.slice(from + 1).find(({ key }) => key === ops[from].key)
+    expect(later(after, first).f).toBe('read')
+  })
+
   it('tries to write during an outage, but uses up no keys', () => {
     expect(written(during).size).toBe(3)
   })
