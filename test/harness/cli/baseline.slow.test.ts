@@ -45,7 +45,7 @@ describe('--fail-on-new', () => {
       { at: '2s', partition: 'leader', direction: 'inbound', for: '8s' },
       { at: '13s', kill: 'all', for: '20s' },
     ]
-    const cell = { name: 'failover', maxOutage: '500ms', deadline: '200ms', nemesis }
+    const cell = { name: 'failover', rate: 60, maxOutage: '500ms', deadline: '200ms', nemesis }
     expect(await suite(cell, '--out ~/main')).toMatchObject(ending(1, 'long-outage'))
     expect(await suite(cell)).toMatchObject({ exitCode: 0 })
     expect(await suite({ ...cell, settings: { 'check-quorum': 'off' } })).toMatchObject(ending(1, 'the outage grew'))

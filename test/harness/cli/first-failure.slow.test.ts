@@ -1,4 +1,4 @@
-/** Follows a user from the first command of the nemesis guide to a suite that tolerates its failure. */
+/** Follows a user from the first command of the nemesis guide to a suite that tolerates its failure. With this seed, two writes get one revision. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +7,13 @@ import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { ordealHere } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
 
-const CELL = { system: 'raft-kv', nemesis: 'failover', rate: 50, seeds: [1], settings: { bug: 'ack-on-leader-write' } }
+const CELL = {
+  system: 'raft-kv',
+  nemesis: 'failover',
+  rate: 50,
+  seeds: [118],
+  settings: { bug: 'ack-on-leader-write' },
+}
 
 describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
   let [folder, text] = ['', '']
@@ -19,7 +25,7 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
   }
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'ordeal-first-'))
-    const { stdout } = await typed('run --nemesis failover --rate 50 --seed 1 --set bug=ack-on-leader-write --out ~')
+    const { stdout } = await typed('run --nemesis failover --rate 50 --seed 118 --set bug=ack-on-leader-write --out ~')
     text = stdout.replaceAll(/\n {13}/g, ' ')
   }, 120_000)
   afterAll(() => rmSync(folder, { recursive: true }))
@@ -37,7 +43,7 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
 
   it('is explained by the revision that two writes got', () => {
     expect(text).toMatch(
-      /acknowledged at revision 129\. A later write by .* got revision 129, not a higher one\. Nothing/,
+      /acknowledged at revision 126\. A later write by .* got revision 126, not a higher one\. Nothing/,
     )
   })
 

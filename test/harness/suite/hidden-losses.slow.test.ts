@@ -71,7 +71,10 @@ it('a scenario with known stale reads passes although its closing read is stale'
 
 it('a gzipped history shows the same loss as the plain one, alone and in its run', async () => {
   const out = temporaryFolder()
-  await ordealHere([...'run --set bug=ack-on-leader-write --nemesis failover --rate 50 --seed 1 --out'.split(' '), out])
+  await ordealHere([
+    ...'run --set bug=ack-on-leader-write --nemesis failover --rate 50 --seed 118 --out'.split(' '),
+    out,
+  ])
   const check = async (path) => JSON.parse((await ordealHere(['check', join(out, path), '--json'])).stdout)
   const ofRun = await check('latest')
   const text = readFileSync(join(out, 'latest/history.jsonl'))

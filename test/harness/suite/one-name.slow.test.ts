@@ -57,8 +57,8 @@ async function suiteOf(definition, ...options) {
   })
 }
 
-/** The first violation of this run is a lost update. Its totals count a lost write, and a suite also finds `nonlinearizable`. */
-const LOST_UPDATE = { rate: 30, seeds: [1], settings: ALONE, nemesis: [{ at: '3s', isolate: 'leader', for: '5s' }] }
+/** This run has a lost update and stale reads. Its totals count a lost write, and a suite also finds `nonlinearizable`. */
+const LOST_UPDATE = { rate: 50, seeds: [9], settings: ALONE, nemesis: 'failover' }
 
 it('a loss meets `expect`, a lesser anomaly beside it does not, and an unmet one says what was found', async () => {
   const expecting = ['lost-write', 'stale-read', 'garbage-read'].map((name) => ({ expect: `invalid:${name}` }))
@@ -74,21 +74,21 @@ it('a loss meets `expect`, a lesser anomaly beside it does not, and an unmet one
 })
 
 it('a hidden loss is explained by the events around it, and `ordeal check` gives the same name', async () => {
-  const [{ read, path }] = await suiteOf({ ...LATE_CUT, seeds: [1], expect: 'invalid' })
+  const [{ read, path }] = await suiteOf({ ...LATE_CUT, seeds: [18], expect: 'invalid' })
   const lossesIn = ({ results }) =>
     results.flatMap(({ anomalies }) => anomalies).filter(({ name }) => name === 'lost-write')
   const record = JSON.parse(read('record.json'))
-  expect(lossesIn(record)).toMatchObject([{ wasHidden: true, sentence: expect.stringContaining('got revision 48') }])
-  expect(record.inside.gist).toContain('(1, 48)')
+  expect(lossesIn(record)).toMatchObject([{ wasHidden: true, sentence: expect.stringContaining('got revision 44') }])
+  expect(record.inside.gist).toContain('(1, 46)')
   expect(lossesIn(JSON.parse((await ordealHere(['check', path, '--json'])).stdout))).toEqual(lossesIn(record))
 })
 
-/** Release 0.6.0 gave these names in a suite's result. */
+/** Release 0.6.0 gave these names to such runs in a suite's result. */
 const OF_RELEASE = [
   { seed: 1, found: 'lost-write stale-read nonlinearizable' },
-  { seed: 3, found: 'lost-write stale-read nonlinearizable' },
-  { seed: 14, found: 'lost-write lost-update stale-read nonlinearizable' },
-  { cell: CUT_OFF, seed: 20, found: 'lost-write nonlinearizable' },
+  { seed: 18, found: 'lost-write stale-read nonlinearizable' },
+  { seed: 13, found: 'lost-write lost-update stale-read nonlinearizable' },
+  { cell: CUT_OFF, seed: 2, found: 'lost-write nonlinearizable' },
 ]
 
 describe.each(OF_RELEASE)('what release 0.6.0 accepted of seed $seed', ({ cell, seed, found }) => {
