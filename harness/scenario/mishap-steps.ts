@@ -28,6 +28,8 @@ export async function requireMishapsPossible(
   { nodes, ports }: Pick<AsyncCluster, 'nodes' | 'ports'>,
   { mishaps, steps }: { readonly mishaps: readonly MishapStep[]; readonly steps: readonly StepRecord[] },
 ): Promise<void> {
+  // The start of the nodes may have revealed further secrets.
+  for (const command of commandsOf(mishaps)) requireStorable(command.join(' '))
   for (const step of new Map(mishaps.map((each) => [JSON.stringify({ ...each, fault: 0 }), each])).values()) {
     const { text = '', place, named = [] } = steps.find(({ fault }) => fault === step.fault) ?? {}
     const reasons = await Promise.all(nodes.map((node) => ports.obstacle?.(step, node)))

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { noteSecrets } from '../../../harness/core/hide-secrets.ts'
 import { spellsOutSecret } from '../../../harness/core/secrets.ts'
 import { DataPort } from '../../../harness/runtime/docker/ports/data-port.ts'
 import { InsidePort } from '../../../harness/runtime/docker/ports/inside-port.ts'
@@ -50,6 +51,14 @@ it.each([
   ['psql -U postgres', false],
 ])('%s spells out a secret: %s', (command, expected) => {
   expect(spellsOutSecret(command, { MY_SECRET: 'swordfish-1', PGPASSWORD: 'postgres' })).toBe(expected)
+})
+
+it('a command is refused if the start of the nodes reveals that it spells out a secret', async () => {
+  const mishaps = [{ port: 'inside', do: 'run', nodes: ['n1'], command: ['login', 'revealed-late-1'] }]
+  const check = () => requireMishapsPossible({ nodes: NAMES, ports: {} }, { mishaps, steps: [] })
+  await check()
+  noteSecrets({ LATE_PASSWORD: 'revealed-late-1' })
+  await expect(check()).rejects.toThrow('seems to contain a password')
 })
 
 it('a command gets its secret only when it runs', async ({ onTestFinished }) => {
