@@ -19,7 +19,7 @@ const firstScreen = ({ record, history }) => htmlReport(record, history).split('
 const passed = (checker) => ({ checker, verdict: 'valid', anomalies: [], stats: {} })
 
 describe('a write that the logs have lost, and that the answers alone would call a stale read', () => {
-  const RUN = 'run --set bug=ack-on-leader-write --nemesis partition:leader --pace fixed --time 12s --rate 100 --seed 2'
+  const RUN = 'run --set bug=ack-on-leader-write --nemesis partition:leader --pace fixed --time 6s --rate 50 --seed 7'
 
   it('is a lost write in the headline, the name, the figures and the exit code, also when it is checked again', async () => {
     const out = temporaryFolder()
@@ -29,7 +29,7 @@ describe('a write that the logs have lost, and that the answers alone would call
       const { results } = JSON.parse(stdout)
       expect(exitCode).toBe(0)
       for (const { anomalies } of results.slice(0, 2))
-        expect(anomalies[1]).toMatchObject({ key: 'k12', name: 'lost-write', formerName: 'stale-read' })
+        expect(anomalies[0]).toMatchObject({ key: 'k8', name: 'lost-write', formerName: 'stale-read' })
       expect(results[1].stats.lost).toBe(1)
     }
   })

@@ -43,7 +43,7 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
 
   it('is explained by the revision that two writes got', () => {
     expect(text).toMatch(
-      /acknowledged at revision 126\. A later write by .* got revision 126, not a higher one\. Nothing/,
+      /acknowledged at revision 126\. A later write by .* got revision 126, not a higher one \(the last of 2 .*\)\. Nothing/,
     )
   })
 

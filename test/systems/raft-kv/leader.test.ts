@@ -96,8 +96,10 @@ describe('a Raft leader that repairs a follower’s log (section 5.3)', () => {
     node.receive('n2', accepted(2, 3)).request(7, 'write', 5)
     node.receive('n2', rejected(2, 4, 1))
     expect(appendsTo(node, 'n2')).toMatchObject([{ prevIndex: 3 }])
+    // A follower that has lost an acknowledged entry would reject every retry, so the next one waits for a heartbeat.
     node.receive('n2', rejected(2, 3, 1))
-    expect(appendsTo(node, 'n2')).toMatchObject([{ prevIndex: 3 }])
+    expect(appendsTo(node, 'n2')).toEqual([])
+    expect(node.leading.progress.get('n2')).toMatchObject({ matchIndex: 3, nextIndex: 4 })
   })
 
   it('ignores a late rejection whose mismatch was already repaired', () => {

@@ -15,16 +15,16 @@ describe('with --stop-on-violation, a system with a bug', () => {
   it('is stopped at the violation, and is then healed, read, judged and recorded as usual', async () => {
     const out = temporaryFolder()
     const args = [...RUN, '--set', 'bug=apply-uncommitted', '--time', '20s', '--rate', '300', STOP, '--out', out]
-    const { exitCode, stdout } = await ordealHere([...args, '--expect', 'invalid'])
+    const { exitCode, stdout } = await ordealHere([...args, '--expect', 'invalid:lost-write'])
     expect(exitCode).toBe(0)
-    expect(stdout).toMatch(/stopped {4}by --stop-on-violation at 5\.\d+ s, op \d+: key 'k12': no order/)
+    expect(stdout).toMatch(/stopped {4}by --stop-on-violation at 5\.\d+ s, op \d+: key 'k10': no order/)
     expect(stdout).toContain(STOP)
     const { verdict, stopped, results } = JSON.parse(textOf(out, 'record.json'))
     expect(verdict).toBe('invalid')
     expect(results[0].anomalies[0]).toMatchObject({ key: stopped.key })
     const { history } = readHistoryFile(join(out, 'latest/history.jsonl'))
     const ops = [...history.ops()]
-    expect(ops[stopped.op]).toMatchObject({ time: stopped.timeNs, type: 'ok', f: 'write', key: stopped.key })
+    expect(ops[stopped.op]).toMatchObject({ time: stopped.timeNs, type: 'ok', f: 'read', key: stopped.key })
     const rest = ops.slice(stopped.op)
     const phaseAt = (phase: string) => rest.findIndex((op) => isPhaseOp(op) && op.value.phase === phase)
     // No new operation starts after the violation, and the active faults are healed before the final reads.
