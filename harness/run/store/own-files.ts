@@ -41,8 +41,9 @@ function isForeign(path: string, signature: RegExp): boolean {
     // A tool that uploads a folder follows the link `latest`, which then comes back as a copy of its run.
     if (stats.isDirectory()) return !existsSync(join(path, 'history.jsonl'))
     return !stats.isFile() || !signature.test(contentOf(path))
-  } catch {
-    return existsSync(path)
+  } catch (error) {
+    // Another job may create the link `latest` just after it was missing.
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT' && existsSync(path)
   }
 }
 
