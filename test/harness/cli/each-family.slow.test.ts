@@ -1,10 +1,10 @@
 /** Runs the cells of the table of clusters that need no engine. The acceptance suite `each-family` runs all cells. */
 import { describe, expect, it } from 'vitest'
-import { familiesOn, KINDS } from '../support/cluster-table.ts'
-import { problemOf } from '../support/fault-cells/cells.ts'
-import { SET_UPS } from '../support/fault-cells/kinds.ts'
-import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
-import { LINUX, needs } from '../support/prerequisites.ts'
+import { familiesOn, KINDS } from '../../support/cluster-table.ts'
+import { problemOf } from '../../support/fault-cells/cells.ts'
+import { SET_UPS } from '../../support/fault-cells/kinds.ts'
+import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { LINUX, needs } from '../../support/prerequisites.ts'
 
 it('every kind of cluster in the table can be set up', () => {
   expect(Object.keys(SET_UPS)).toEqual(KINDS)
