@@ -114,7 +114,6 @@ it('the checkers for durability, brokers, elections, watches and outages each ha
   expect(CHECKERS.flatMap(({ name, twin }) => (twin === undefined ? [] : [name]))).toEqual([
     'durable-writes',
     'written-values',
-    'written-values',
     'total-queue',
     'queue-order',
     'pubsub',

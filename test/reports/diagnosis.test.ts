@@ -75,9 +75,9 @@ describe('the explanation of the cause in a report', () => {
 
   it('says that two nodes acted as leaders', async () => {
     const run =
-      'run --set bug=ack-on-leader-write --set check-quorum=off --nemesis partition:leader --rate 50 --time 10s --seed 1'
+      'run --set bug=ack-on-leader-write --set check-quorum=off --nemesis partition:leader --rate 50 --time 10s --seed 2'
     expect(await whyOf(run)).toMatch(
-      /^From .* a partition cut off n2 from n1 and n3\. .* acted as leaders at the same time/,
+      /^From .* a partition cut off n1 from n2 and n3\. .* acted as leaders at the same time/,
     )
   })
 })
