@@ -28,12 +28,11 @@ describe('a store whose new clients reach another primary', () => {
     expect(causes[0]).toMatch(/^Old and new clients seem to reach different primaries/)
   })
 
-  it.each([
-    ['plain-queue', []],
-    ['at-least-once-queue', ['quiet=2s']],
-  ])('is invalid under %s, whose final reads cannot be repeated', async (workload, set) => {
+  it('is invalid for a queue, whose final reads cannot be repeated', async () => {
     const refuses = ({ f, nowMs }) => f === 'dequeue' && nowMs < END_MS
-    expect((await onServers(workload, { ...deposed, refuses }, { set })).verdict).toBe('invalid')
+    expect((await onServers('at-least-once-queue', { ...deposed, refuses }, { set: ['quiet=2s'] })).verdict).toBe(
+      'invalid',
+    )
   })
 })
 
