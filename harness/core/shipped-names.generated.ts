@@ -22,8 +22,8 @@ export type ScenarioName = 'all' | 'leader-crash-after-commit' | 'power-loss-aft
   | 'late-transaction-end' | 'write-after-failed-send' | 'aborted-records-stay-hidden' | 'last-replica-standing' | 'committed-write-survives'
   | 'uncommitted-write-rolled-back' | 'uncommitted-write-committed-later' | 'committed-write-not-overwritten' | 'uncommitted-write-on-majority'
   | (string & {})
-export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'set-full' | 'total-queue' | 'queue-order' | 'pubsub'
-  | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'durable-commits' | 'stats'
+export type CheckerName = 'linearizability' | 'acknowledged-writes' | 'durable-writes' | 'written-values' | 'set-full' | 'total-queue'
+  | 'queue-order' | 'pubsub' | 'eventually' | 'delivery' | 'leadership' | 'lease-expiry' | 'log' | 'watch' | 'isolation' | 'durable-commits' | 'stats'
   | 'settled-linearizability' | 'raft-log' | 'state-hash' | 'broker-logs' | 'availability' | 'producer' | 'terms' | 'tables' | 'topology'
   | (string & {})
 export type ModelName = 'register' | 'cas-register' | 'versioned-register' | 'multi-register' | 'list-append' | 'mutex' | 'owner-mutex'

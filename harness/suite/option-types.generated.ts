@@ -33,7 +33,7 @@ type OfRunAndCell = {
   /** `--decode`: turns a result's body from bytes into text */
   readonly decode?: string
   /** `--nemesis`: kill:leader,pause or ./plan.yaml, risks, all, none; see `ordeal list nemeses` (default: kill,partition, from 30s also kill:all
-   * if servers keep data; one node: kill,pause) */
+   * if servers keep data; one container: kill,pause; local processes and --servers with --kill: kill) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
   /** `--intensity`: calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal) */
   readonly intensity?: 'calm' | 'normal' | 'harsh' | (string & {})
@@ -75,13 +75,13 @@ type OfRunAndCell = {
   readonly expect?: 'valid' | 'invalid' | 'unknown' | (string & {})
   /** `--max-outage`: fail if a connected majority serves nothing for longer */
   readonly maxOutage?: string
-  /** `--recovery-time`: how long the system may take to work again after the last fault (default: 60s; with --app, the broker's own limit) */
+  /** `--recovery-time`: how long the system may take to work again after a fault (default: 60s; with --app, the broker's own limit) */
   readonly recoveryTime?: string
   /** `--known`: anomalies (such as any-loss), findings and crashes to tolerate, each with a reason or a link; any other fails */
   readonly known?: { readonly [name: string]: string }
   /** `--skip-leader-turns`: do not make each node lead at the end to read its own replica */
   readonly skipLeaderTurns?: boolean
-  /** `--probes`: measure outages closely with extra requests (default: when --max-outage needs them) */
+  /** `--probes`: measure outages closely with extra requests (default: with --max-outage) */
   readonly probes?: boolean
   /** `--stop-on-violation`: stop a run once linearizability or a Raft monitor fails */
   readonly stopOnViolation?: boolean
@@ -118,7 +118,7 @@ type OfRunAndCellAndGuarantee = {
   readonly reportsStatus?: boolean
   /** `--before`: command to run first, for example to empty the store */
   readonly before?: string
-  /** `--weak-reads`: the store may return stale reads: look for lost writes, but not for stale reads */
+  /** `--weak-reads`: the store may return stale reads; lost writes and values that nobody wrote still fail */
   readonly weakReads?: boolean
   /** `--fail-on-crash`: a crash in a server's log makes the verdict unknown */
   readonly failOnCrash?: boolean
