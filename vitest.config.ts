@@ -16,7 +16,7 @@ import {
 } from './test/support/vitest-settings.ts'
 
 /** systems/lookup.ts loads a missing system by Node's loader, and vitest's own would then make a second copy of every module. */
-const setupFiles = ['./systems/index.ts']
+const setupFiles = ['./test/support/idle-machine.ts', './systems/index.ts']
 
 const config: ViteUserConfig = defineConfig({
   test: {

@@ -63,6 +63,7 @@ function mocksModules(path: string): boolean {
 const common = {
   maxWorkers: MAX_WORKERS,
   env: NO_IMAGES,
+  setupFiles: ['./test/support/idle-machine.ts'],
   // test/checkers/support/planted.ts loads its copies of porcupine-ts as vm modules.
   execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
 }
@@ -91,7 +92,7 @@ export function unitProjects(
       ...shared,
       name: `${name} (shared)`,
       isolate: false,
-      setupFiles: ['./test/support/shared-process.ts'],
+      setupFiles: [...common.setupFiles, './test/support/shared-process.ts'],
     },
   ].map((test) => ({ ...FROM_SOURCE, test: { ...test, testTimeout: timeoutMs, hookTimeout: timeoutMs } }))
 }

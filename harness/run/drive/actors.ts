@@ -6,6 +6,7 @@ import { movesClocks } from '../../../nemesis/own-families.ts'
 import type { Host } from '../../../nemesis/tasks/ask.ts'
 import { Nemesis } from '../../../nemesis/tasks/nemesis-script.ts'
 import { Conductor } from '../../conductor/conductor.ts'
+import { RECOVERY_MS } from '../../core/defaults.ts'
 import { invariant } from '../../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../../core/eventually.ts'
 import { isFaultChange, isPhaseOp, type Op } from '../../core/history/op.ts'
@@ -26,6 +27,7 @@ import { type DrawFor, Overtime } from './overtime.ts'
 import { runProgram } from './phases.ts'
 import { outageRulesOf, Prober } from './prober.ts'
 import { Progress } from './progress.ts'
+import { type ReadyWaitParts, ReadyWaits } from './ready-waits.ts'
 import { withRemembered } from './remembered-faults.ts'
 import { type RequestWaitParts, RequestWaits } from './request-waits.ts'
 import { resolveTargets } from './resolve-targets.ts'
@@ -82,7 +84,8 @@ export function createActors(
   const { scenario, families, runtime } = parts
   const host = new LaterHost(nodes)
   const isMember = (node: string) => conditions.members.includes(node)
-  const standstills = standstillWatchOf(parts, { demandOf: (of) => closing.demandOf(of), isMember })
+  const isReadyAtEnd = () => progress.status.phase === 'final' && nemesis.notRecovered === undefined
+  const standstills = standstillWatchOf(parts, { demandOf: (of) => closing.demandOf(of), isMember, host, isReadyAtEnd })
   const faults = faultsOf({ ...parts, holdsBack: standstills.holdsBack }, drawn, host)
   const { schedule, plans, startPlans, overtime } = faults
   const servers = new ServerWatch(parts, nodes, runtime.kind !== 'sim')
@@ -122,8 +125,8 @@ export function createActors(
     }
   }
   const begin = (ofDriver: Host): void => {
-    // Only plans keep the host, so that a simulated cluster without them is garbage before the check.
-    if (plans !== undefined) host.driver = ofDriver
+    // A simulated cluster without plans must be garbage before the check.
+    if (plans !== undefined || runtime.kind !== 'sim') host.driver = ofDriver
     startPlans()
   }
   const watches = { leaders, conditions, servers, progress, early, standstills }
@@ -161,15 +164,18 @@ function faultsOf(parts: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBa
 
 function standstillWatchOf(
   parts: ActorParts & OnServers,
-  served: Pick<RequestWaitParts, 'demandOf' | 'isMember'>,
+  served: Pick<RequestWaitParts, 'demandOf' | 'isMember'> & Omit<ReadyWaitParts, 'recoveryMs'>,
 ): StandstillWatch {
-  const { scenario, workload, serviceSteps } = parts
+  const { scenario, workload, runtime, serviceSteps } = parts
   const awaited: Awaited[] = (['write', 'read'] as const).map(
     (of) => new RequestWaits(of, { ...served, scenario, workload }),
   )
   // The driver of a service knows more about its inputs than the history shows, and reports the stranded ones itself.
   if (serviceSteps !== undefined) awaited.push({ isDue: () => serviceSteps.hasWorkLeft })
   else if (workload.checkers.includes(EVENTUALLY)) awaited.push(new EffectWaits(scenario))
+  // A simulated node is ready whenever it runs.
+  if (runtime.kind !== 'sim')
+    awaited.push(new ReadyWaits({ ...served, recoveryMs: scenario.recoveryMs ?? RECOVERY_MS }))
   return new StandstillWatch(awaited)
 }
 

@@ -96,7 +96,7 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
 
   it.each([
     [0, 1, '✗ 1 finding'],
-    [9000, 5, 'The machine was overloaded (its load was 9000 on'],
+    [9000, 5, 'the machine was overloaded (its load was 9000 on'],
   ])('at a load of %d, a server that stops taking writes gives the exit code %d', async (load, code, text) => {
     const { cwd, read } = project()
     writeFileSync(join(cwd, 'server.mjs'), BREAKS_AT_RESTART)

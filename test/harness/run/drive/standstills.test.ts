@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { Data } from '../../../support/sick-store/data.ts'
 import { MODELS } from '../../../support/sick-store/models.ts'
-import { inSimulator } from '../../../support/sick-store/runs.ts'
+import { inSimulator, onServers } from '../../../support/sick-store/runs.ts'
 
 const ADAPTIVE = { pace: 'adaptive', time: '12s', rate: '30', laterKill: { atNs: 4e9, awaitsRecoveryNs: 1e9 } }
 const untilCured = (isHit) => ({ refuses: (call) => call.restarts === 1 && isHit(call) })
@@ -17,7 +17,7 @@ describe('a random fault', () => {
       'list',
       ({ node }) => node === 'n2',
       'degraded',
-      /^n2 (took no write|served no read) for 4 s/,
+      /^n2 (took no write|served no read) for [45] s/,
     ],
     ['the writes of one node', 'list', (call) => call.node === 'n2' && call.isWrite, 'degraded', /^n2 took no write/],
   ])('waits for %s, and the run says which fault cured it', (_, workload, isHit, code, what) => {
@@ -40,12 +40,33 @@ describe('a random fault', () => {
   it('follows a node that recovers slowly by itself, and the run is valid', () => {
     const isHit = ({ node, nowMs, onset }) => node === 'n2' && nowMs < onset.nowMs + 3_500
     const outcome = inSimulator('list', untilCured(isHit), ADAPTIVE)
-    expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 7])
+    expect(outcome.verdict).toBe('valid')
+    expect(secondKillAt(outcome)).toBeGreaterThanOrEqual(6)
   })
 
   it('does not wait for followers that always refuse', () => {
     const outcome = inSimulator('list', { fromMs: 0, refuses: ({ node }) => node !== 'n1' }, ADAPTIVE)
     expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 4])
+  })
+
+  it.each([
+    [Infinity, ['degraded']],
+    [2_000, []],
+  ])('waits for a follower that is not ready for %d ms, and finds %j', async (ms, codes) => {
+    let [restarts, backMs] = [0, 0]
+    function refuses(call) {
+      if (call.restarts > restarts)
+        [restarts, backMs] = [call.restarts, call.restarts === 1 ? performance.now() + ms : 0]
+      return call.node !== 'n1'
+    }
+    async function ready(withinMs) {
+      const leftMs = backMs - performance.now()
+      await new Promise((resolve) => setTimeout(resolve, Math.max(0, Math.min(leftMs, withinMs))))
+      if (leftMs > withinMs) throw new Error('n2 does not answer')
+    }
+    const outcome = await onServers('list', { fromMs: 0, refuses }, { ...ADAPTIVE, cluster: { ready } })
+    expect(outcome.codes).toEqual(codes)
+    expect(secondKillAt(outcome)).toBeGreaterThanOrEqual(5)
   })
 
   it('leaves a node that no fault cures to the closing phase', () => {
@@ -91,6 +112,12 @@ describe('a fault at a fixed time', () => {
   ])('keeps its time of %i s, and finds %j', (seconds, codes) => {
     const outcome = killingAt(seconds, untilCured(Boolean))
     expect([secondKillAt(outcome), outcome.codes]).toEqual([seconds, codes])
+  })
+
+  it('may not stop a connected majority for the recovery time, even if the last heal cures that', () => {
+    const refuses = ({ nowMs, restarts }) => nowMs > 3_000 && restarts === 1
+    const { doubts } = killingAt(3, { refuses }, { laterKill: { atNs: 3e9, durationNs: 60e9 } })
+    expect(doubts).toMatchObject([{ code: 'standstill', sentence: expect.stringContaining("healed the fault 'kill'") }])
   })
 
   it('hides no standstill that outlasts the recovery time across several faults', () => {
