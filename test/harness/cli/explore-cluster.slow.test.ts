@@ -110,7 +110,7 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     })
     expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([code, expect.stringContaining(text)])
     const [page] = globSync('runs/explore-store/shard*/*/2*/report.html', { cwd })
-    expect(read(page).includes('busy-machine')).toBe(load > 0)
+    expect(read(page).includes('machine was overloaded')).toBe(load > 0)
   })
 
   it('is one cell of a suite, and passes with a known finding', async () => {
