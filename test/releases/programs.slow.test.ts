@@ -10,6 +10,13 @@ import { missing, pinned, programsOf, RELEASED, readJson, writeFiles } from './s
 
 const MISSPELT = "import type { RunRecord } from 'ordeal'\nexport type Verdict = RunRecord['verdikt']\n"
 
+/** The manual never showed these members, and the changelog says that they are gone. */
+const GONE = [
+  'ordeal: members of the type Checker: isPrefixClosed',
+  'ordeal: members of the type SimCluster: beginClosing',
+  'ordeal: members of the type ContainerSystem: fallbackVersion',
+]
+
 describe('the library', () => {
   let today: ReturnType<typeof compile>
   beforeAll(() => {
@@ -17,7 +24,7 @@ describe('the library', () => {
   }, 120_000)
 
   it('has every released export, with its members', () => {
-    expect(missing(pinned(RELEASED, 'exports'), today.exports)).toEqual([])
+    expect(missing(pinned(RELEASED, 'exports'), today.exports)).toEqual(GONE)
   })
 
   it('compiles the released programs', () => {
