@@ -7,7 +7,7 @@ import type { Claim, Commit } from '../../harness/core/election.ts'
 import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
 import type { OwnFamilies } from '../../harness/core/faults/conduct.ts'
 import { type History, nemesisOps } from '../../harness/core/history/history.ts'
-import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
+import { isClientOp, isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import type { Period } from '../../harness/core/outages/outage.ts'
 import { claimsAfterStops, type OkAnswer, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
 
@@ -18,7 +18,7 @@ export function measures(
   commits: readonly OkAnswer<Commit>[],
   own: OwnFamilies | undefined,
 ) {
-  const endNs = claims.at(-1)?.invokedNs ?? 0
+  const endNs = observedUntil(history, claims, tenures.at(-1))
   const startNs = Math.min(endNs, tenures[0]?.first.completedNs ?? 0)
   const { overlaps, gaps } = periodsOf(tenures, endNs)
   const whole = [{ fromNs: startNs, toNs: endNs }]
@@ -40,6 +40,18 @@ export function measures(
     faultTimeMs: totalMs(faults),
     ...(countsMessages && { messages: messagesSince(startNs, claimsAfterStops(history, claims, own)) }),
   }
+}
+
+/** If the last leader was not asked again, the later answers of other nodes do not show that nobody led. */
+function observedUntil(history: History, claims: readonly OkAnswer<Claim>[], tenure: Tenure | undefined): number {
+  const endNs = claims.at(-1)?.invokedNs ?? 0
+  if (tenure === undefined) return endNs
+  const { node, last } = tenure
+  for (let index = history.length - 1; (history.columns.time[index] ?? 0) > last.completedNs; index--) {
+    const op = history.op(index)
+    if (isClientOp(op) && op.node === node && op.f === 'leads') return endNs
+  }
+  return Math.min(endNs, last.invokedNs)
 }
 
 /** Returns the periods in which faults were active, and the time at which the clients stopped committing. */

@@ -3,6 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { readHistoryFile } from '../../../harness/run/store/reader.ts'
+import { htmlReport } from '../../../reports/html/page.ts'
 import { BROWSER, launchBrowser } from '../../support/chromium.ts'
 import { ordealHere } from '../../support/ordeal-command.ts'
 import { needs } from '../../support/prerequisites.ts'
@@ -77,6 +79,15 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
   })
 
   it('has the numbers of two adjacent operations side by side on the timeline', needs(BROWSER), async () => {
+    // The witness gets the last two final reads of one client, which follow each other at once.
+    const { history } = readHistoryFile(join(folder, 'latest/history.jsonl'))
+    const ops = [...history.ops()].filter(({ f }) => f === 'read')
+    const reads = ops.filter(({ process }) => process === ops.at(-1).process)
+    const adjacent = reads.slice(-4).map(({ index }) => index)
+    const record = JSON.parse(readFileSync(join(folder, 'latest/record.json'), 'utf8'))
+    for (const anomaly of record.results.flatMap(({ anomalies }) => anomalies))
+      anomaly.ops = [...anomaly.ops.slice(0, 2), ...adjacent]
+    writeFileSync(join(folder, 'adjacent.html'), htmlReport(record, history))
     const browser = await launchBrowser()
     onTestFinished(() => browser.close())
     const tab = await browser.newPage()
@@ -86,7 +97,7 @@ describe('the lost write of the nemesis guide', { timeout: 120_000 }, () => {
         if (this.font.startsWith('bold 10px')) badges[text] = { x, y }
         fillText.call(this, text, x, y)
       }`)
-    await tab.goto(`file://${folder}/latest/report.html`)
+    await tab.goto(`file://${folder}/adjacent.html`)
     await tab.getByText('show on the timeline').first().click()
     await tab.waitForFunction('badges[2]')
     const badges = await tab.evaluate('badges')

@@ -67,10 +67,11 @@ it('a loss meets `expect`, a lesser anomaly beside it does not, and an unmet one
   expect(plain.failure.rows).toContainEqual({ label: 'why', text: expect.stringContaining('in the log of n2 alone') })
   expect(plain.read('report.html')).toContain('<h1 id="verdict">An acknowledged write was lost')
   expect([lost.status, lesser.status, unmet.status]).toEqual(['passed', 'failed', 'failed'])
-  const sentence = 'Expected invalid:garbage-read, but the verdict is invalid (lost-write, lost-update, stale-read).'
+  const sentence =
+    'Expected invalid:garbage-read, but the verdict is invalid (lost-write, lost-update, stale-read, nonlinearizable).'
   expect(unmet.failure.cause).toContain(sentence)
   expect(unmet.read('junit.xml')).toContain(sentence)
-  expect(unmet.read('report.html')).toContain('but it found lost-write, lost-update and stale-read.')
+  expect(unmet.read('report.html')).toContain('but it found lost-write, lost-update, stale-read and nonlinearizable.')
 })
 
 it('a hidden loss is explained by the events around it, and `ordeal check` gives the same name', async () => {

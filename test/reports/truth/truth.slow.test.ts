@@ -54,7 +54,7 @@ const MAKERS = {
   'watch-tears-transaction': watch('watch-tears-transaction'),
   'watch-drops-compacted-delete': watch('watch-drops-compacted-delete'),
   'watch-skips-snapshot': () => scenarioRun(watchScenario('watch-skips-snapshot', { seed: 1, timeMs: 15_000 })),
-  'small-quorum': () => electionRun('raft-election', 'small-quorum', 6),
+  'small-quorum': () => electionRun('raft-election', 'small-quorum', 1),
   'ignores-history': () => electionRun('zab', 'ignores-history', 137),
   'accepts-old-ballot': () => electionRun('multi-paxos', 'accepts-old-ballot', 7),
   'forgets-epoch': () => electionRun('zab', 'forgets-epoch', 31),
