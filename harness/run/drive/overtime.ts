@@ -35,6 +35,8 @@ export class Overtime {
   #lastActionNs = -Infinity
   #lastFulfilledNs = 0
   #finishedNs = Infinity
+  /** The time for which faults have waited for recoveries. */
+  #postponedNs = 0
 
   constructor(scenario: Scenario, drawn: Schedule, drawFor: DrawFor, plannedEndNs: () => number) {
     const { nemeses, quietTime, recoveryMs = 0 } = scenario
@@ -76,8 +78,9 @@ export class Overtime {
     return request === undefined ? timeNs < this.#plannedEndNs() : this.#open.includes(request)
   }
 
-  /** Notes that the next fault still waits for a recovery. That wait has its own limit. */
+  /** Notes that the next fault still waits for a recovery. That wait has its own limit, so it does not use up the overtime. */
   postpone(timeNs: number): void {
+    this.#postponedNs += timeNs - Math.max(0, this.#lastActionNs)
     this.#lastActionNs = timeNs
   }
 
@@ -94,9 +97,8 @@ export class Overtime {
     const plannedNs = this.#plannedEndNs()
     if (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs) return plannedNs
     const overNs = Math.min(this.#finishedNs, this.#lastActionNs + this.#timeoutNs)
-    return overNs <= plannedNs
-      ? plannedNs
-      : Math.min(nextTick(overNs), plannedNs + overtimeMs(this.#scenario.timeMs) * 1e6)
+    const allowedNs = overtimeMs(this.#scenario.timeMs) * 1e6 + Math.ceil(this.#postponedNs / 1e9) * 1e9
+    return overNs <= plannedNs ? plannedNs : Math.min(nextTick(overNs), plannedNs + allowedNs)
   }
 
   /** The requested faults that have not come yet, such as `kill:all`. */

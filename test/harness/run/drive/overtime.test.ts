@@ -116,7 +116,7 @@ describe('a real run', () => {
   })
 })
 
-it('ends the overtime a minute after the last fault, and after three minutes in any case', () => {
+it('ends the overtime a minute after the last fault, and after three minutes at the latest', () => {
   const scenario = { nemeses: [{ family: 'kill' }], timeMs: 5_000 }
   const overtime = new Overtime(scenario, [planned('one', 0)], undefined, () => 5 * S)
   const endAfter = (time) => {
@@ -124,6 +124,19 @@ it('ends the overtime a minute after the last fault, and after three minutes in 
     return overtime.endNs
   }
   expect([overtime.endNs, endAfter(4 * S), endAfter(170 * S)]).toEqual([5 * S, 65_010e6, 185 * S])
+})
+
+it('does not count the waits for a slow recovery towards those three minutes', () => {
+  const scenario = { nemeses: [{ family: 'kill' }], timeMs: 5_000 }
+  const overtime = new Overtime(scenario, [planned('one', 0)], undefined, () => 5 * S)
+  const actAt = (time) => overtime.note({ time, process: 'nemesis', f: 'kill', value: { fault: 0, phase: 'skipped' } })
+  for (const healed of [4, 64, 124]) {
+    actAt(healed * S)
+    for (let waited = 1; waited <= 55; waited++) overtime.postpone((healed + waited) * S)
+  }
+  expect(overtime.endNs).toBe(240_010e6)
+  actAt(340 * S)
+  expect(overtime.endNs).toBe((185 + 3 * 55) * S)
 })
 
 describe('a simulated run', () => {
