@@ -13,6 +13,8 @@ export type SentInput = {
   twiceSince?: number | undefined
   /** The first time at which a read showed the result of a later input of its partition, but not its own. */
   passedMs?: number | undefined
+  /** How long after `passedMs` its result came. */
+  lateMs?: number
 }
 
 /** The pace of the service is measured over this time. */
@@ -119,6 +121,7 @@ export class Ledger {
     if (input.results > 0) return
     const { handledId = 0 } = this.#partitions.get(input.partition) ?? {}
     this.#partitions.set(input.partition, { handledId: Math.max(handledId, input.id), movedMs: nowMs })
+    if (input.passedMs !== undefined) input.lateMs = nowMs - input.passedMs
     this.#recentMs.push(nowMs)
     this.slowestMs = Math.max(this.slowestMs, nowMs - input.sentMs)
     this.missing.delete(input)

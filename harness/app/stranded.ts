@@ -64,7 +64,7 @@ export class StrandedWork {
     return awaited.length > 0 && !awaited.some(({ feed, input }) => this.#isOverdue(feed, input))
   }
 
-  /** Waits until the inputs that have met a fault have their results, or until their time is over. */
+  /** Waits until the awaited inputs have their results, or until their time is over. */
   async awaitResults(wait: Pick<Wait, 'signal' | 'progress'>): Promise<void> {
     await until({ ...wait, withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, async () => {
       if (this.isDue) for (const feed of this.#app.feeds) if (!feed.followsResults) await feed.readResults()
@@ -116,13 +116,18 @@ export class StrandedWork {
 
   /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
   #awaitedIn({ ledger, rate }: Feed): readonly SentInput[] {
-    // While inputs flow, some are always under way, so only those that have met a fault are awaited.
+    // While inputs flow, some are always under way, so only those that have met a fault or been overtaken are awaited.
     const lastMs = this.#calmMs.from + AFTERMATH_NS / 1e6
     const isOfFault = ({ sentMs, missingSince }: SentInput) =>
       missingSince !== undefined || sentMs <= lastMs || rate === 0
+    // A service that works out of order always has overtaken inputs, so one counts only once it is later than any other has been.
+    const usualMs = ledger.inputs
+      .values()
+      .reduce((most, { sentMs, lateMs = 0 }) => (sentMs > lastMs ? Math.max(most, lateMs) : most), 0)
+    const isOvertaken = ({ passedMs = Infinity }: SentInput) => this.#endMs - passedMs > usualMs
     const mayCome = (input: SentInput) =>
       input.passedMs === undefined ? rate > 0 : this.#isHeld(input) || this.#mayBeInOutbox(input)
-    return [...ledger.missing].filter((input) => isOfFault(input) && mayCome(input))
+    return [...ledger.missing].filter((input) => (isOfFault(input) || isOvertaken(input)) && mayCome(input))
   }
 
   /** Ordeal sees no delivery to a consumer in the test's own process, so that one may hold any input. */

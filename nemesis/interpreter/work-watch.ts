@@ -4,15 +4,20 @@ import { type ClientOp, isClientOp, type Op } from '../../harness/core/history/o
 import { PROGRESS_NS } from '../../harness/core/results/crash-points.ts'
 
 /** One `add` operation. `shownBy` has the consumers whose reads have returned its value. */
-type Input = { readonly sentNs: number; isAccepted: boolean; readonly shownBy: Set<unknown>; isShown: boolean }
+export type WatchedInput = {
+  readonly sentNs: number
+  isAccepted: boolean
+  readonly shownBy: Set<unknown>
+  isShown: boolean
+}
 
 export class WorkWatch {
   readonly #consumers: number | undefined
   readonly #open = new Map<number, ClientOp>()
   /** The `add` operations by their values, in the order in which they were sent. */
-  readonly #inputs = new Map<unknown, Input>()
+  readonly #inputs = new Map<unknown, WatchedInput>()
   /** Those that are accepted, and not yet shown. */
-  readonly #unshown = new Set<Input>()
+  readonly #unshown = new Set<WatchedInput>()
   #lastSuccessNs = -1
   /** The number of requests that the application has fully processed. */
   shown = 0
@@ -70,11 +75,11 @@ export class WorkWatch {
   }
 
   /** Returns the acknowledged adds that were sent until this time, and have not yet appeared in every consumer's reads. */
-  unshown(untilNs: number): readonly Readonly<Input>[] {
+  unshown(untilNs: number): readonly Readonly<WatchedInput>[] {
     return [...this.#unshown].filter(({ sentNs }) => sentNs <= untilNs)
   }
 
-  #acceptedSince(sinceNs: number): readonly Input[] {
+  #acceptedSince(sinceNs: number): readonly WatchedInput[] {
     return [...this.#inputs.values()].filter(({ isAccepted, sentNs }) => isAccepted && sentNs >= sinceNs)
   }
 

@@ -25,7 +25,7 @@ export const FINDINGS = {
   },
   'stranded-work': {
     meaning:
-      'Some inputs waited for the whole recovery time, and were handled only after a later fault, such as a restart.',
+      'Some inputs waited in vain for as long as ordeal allows, and were handled only after a later fault, such as a restart.',
     remedy:
       'Let the application retry or give back the work that has failed. If it does so only later, give a longer --recovery-time.',
     isFinding: true,

@@ -1,5 +1,5 @@
 /** Follows the inputs of the workload `eventually` whose effects are outstanding after a fault. */
-import { WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
+import { type WatchedInput, WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import { effectRulesOf } from '../../core/eventually.ts'
 import type { ClientOp } from '../../core/history/op.ts'
@@ -24,6 +24,10 @@ export class EffectWaits implements Awaited {
   /** The time at which the first input that was sent after the last heal showed its effect. */
   #workingNs = 0
   #hasGivenUp = false
+  /** The outstanding inputs that later ones have overtaken, each with the time at which a read first showed that. */
+  readonly #overtaken = new Map<WatchedInput, number>()
+  /** An application that works out of order always has overtaken inputs, so one is awaited only once it is later than any other has been. */
+  #usualDelayNs = 0
 
   constructor({ settings, recoveryMs }: Scenario) {
     const { consumers, each, quietMs, watchMs = 0, withinMs = 0 } = effectRulesOf(settings)
@@ -37,7 +41,9 @@ export class EffectWaits implements Awaited {
     const work = this.#work
     const { shown, newestShownNs } = work
     work.note(op)
-    if (calmNs === undefined || op.type !== 'ok' || op.f !== 'read') return
+    if (op.type !== 'ok' || op.f !== 'read') return
+    this.#noteOrder(op.time, calmNs ?? Infinity)
+    if (calmNs === undefined) return
     if (newestShownNs < calmNs && work.newestShownNs >= calmNs) this.#workingNs = op.time
     const { length } = work.unshown(calmNs + AFTERMATH_NS)
     if (work.shown > shown && length < this.#outstanding) this.#movedNs = op.time
@@ -47,15 +53,21 @@ export class EffectWaits implements Awaited {
   isDue(nowNs: number, calmNs: number): boolean {
     const isOwed = this.#work.newestShownNs < calmNs || (!this.#mayLose && this.#outstanding > 0)
     // Before the first fault, nothing shows that the application has ever worked.
-    return calmNs > 0 && !this.#hasGivenUp && isOwed && !this.#isOverdue(nowNs, calmNs)
+    if (calmNs === 0 || this.#hasGivenUp) return false
+    if (isOwed) return !this.#isOverdue(nowNs, calmNs)
+    return (
+      this.#overtakenFor(this.#usualDelayNs, nowNs, calmNs).length > 0 &&
+      this.#overtakenFor(this.#strandedNs, nowNs, calmNs).length === 0
+    )
   }
 
   /** One input that stays away decides the run, by its loss or by this finding, so no later fault waits for another. */
   giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
     const work = this.#work
     const isStuck = work.newestShownNs < calmNs
-    const inputs = work.unshown(calmNs + AFTERMATH_NS)
-    if (inputs.length === 0 || (this.#mayLose && !isStuck) || !this.#isOverdue(nowNs, calmNs)) return []
+    const ofFault = this.#isOverdue(nowNs, calmNs) ? work.unshown(calmNs + AFTERMATH_NS) : []
+    const inputs = ofFault.length > 0 || isStuck ? ofFault : this.#overtakenFor(this.#strandedNs, nowNs, calmNs)
+    if (inputs.length === 0 || (this.#mayLose && !isStuck)) return []
     this.#hasGivenUp = true
     const lengthNs = nowNs - Math.max(this.#movedNs, calmNs, ...inputs.slice(-1).map(({ sentNs }) => sentNs))
     if (isStuck)
@@ -64,6 +76,24 @@ export class EffectWaits implements Awaited {
       ]
     const what = `later inputs had their effects, but ${inputs.length === 1 ? '1 accepted input' : `${inputs.length} accepted inputs`} had none`
     return [{ code: 'stranded-work', what, lengthNs, hasEnded: () => inputs.some(({ isShown }) => isShown) }]
+  }
+
+  #noteOrder(nowNs: number, calmNs: number): void {
+    for (const [input, sinceNs] of this.#overtaken) {
+      if (!input.isShown) continue
+      this.#overtaken.delete(input)
+      if (input.sentNs > calmNs + AFTERMATH_NS) this.#usualDelayNs = Math.max(this.#usualDelayNs, nowNs - sinceNs)
+    }
+    if (this.#mayLose) return
+    for (const input of this.#work.unshown(this.#work.newestShownNs))
+      if (!this.#overtaken.has(input)) this.#overtaken.set(input, nowNs)
+  }
+
+  /** Returns the inputs that were sent after the aftermath, and have been overtaken for longer than this. */
+  #overtakenFor(lengthNs: number, nowNs: number, calmNs: number): readonly WatchedInput[] {
+    return [...this.#overtaken].flatMap(([input, sinceNs]) =>
+      input.sentNs > calmNs + AFTERMATH_NS && nowNs - sinceNs > lengthNs ? input : [],
+    )
   }
 
   #isOverdue(nowNs: number, calmNs: number): boolean {

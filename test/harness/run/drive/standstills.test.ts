@@ -76,12 +76,12 @@ describe('a random fault', () => {
 })
 
 describe('an application with late effects', () => {
-  /** The inputs that come in the first `withinMs` after the first restart have no effect until the second, or for `delayMs`. */
-  function run({ withinMs, delayMs = Infinity }, each = 'exactly-once') {
+  /** The inputs that come between `fromMs` and `withinMs` after the first restart have no effect until the second, or for `delayMs`. */
+  function run({ fromMs = 0, withinMs, delayMs = Infinity }, each = 'exactly-once') {
     const held = new Set()
     function answer(call) {
       const sinceMs = call.nowMs - call.onset.nowMs
-      if (call.f === 'add' && sinceMs < withinMs) held.add(call.value)
+      if (call.f === 'add' && sinceMs >= fromMs && sinceMs < withinMs) held.add(call.value)
       if (call.f !== 'read' || call.restarts > 1 || sinceMs > delayMs) return undefined
       return { value: MODELS.eventually.read(call).filter((input) => !held.has(input)) }
     }
@@ -90,10 +90,27 @@ describe('an application with late effects', () => {
 
   it.each([
     ['strands some inputs', { withinMs: 500 }, ['stranded-work']],
+    ['strands inputs long after the heal', { fromMs: 1_300, withinMs: 1_500 }, ['stranded-work']],
     ['stops', { withinMs: Infinity }, ['standstill']],
     ['retries by itself', { withinMs: 500, delayMs: 3_000 }, []],
   ])('that %s passes only without help', (_, behaviour, codes) => {
     expect(run(behaviour).codes).toEqual(codes)
+  })
+
+  it('holds the next fault back only briefly if it always works out of order', () => {
+    const dueMs = new Map()
+    function answer(call) {
+      if (call.f === 'add') dueMs.set(call.value, call.nowMs + ((dueMs.size * 370) % 900))
+      if (call.f !== 'read') return undefined
+      return { value: MODELS.eventually.read(call).filter((input) => !(dueMs.get(input) > call.nowMs)) }
+    }
+    const outcome = inSimulator(
+      'eventually',
+      { fromMs: 0, answer },
+      { ...ADAPTIVE, fields: { settings: { quiet: '2s' } } },
+    )
+    expect(outcome.verdict).toBe('valid')
+    expect(secondKillAt(outcome)).toBeLessThanOrEqual(5)
   })
 
   it('owes no effect if it promises each at most once', () => {
