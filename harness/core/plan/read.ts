@@ -97,11 +97,10 @@ function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
   return isEndless ? { ...read, times: 'forever' } : read
 }
 
+/** A step may wait for its nodes. On a command, though, `within` would be taken for a limit on its time, which it is not. */
 function mayWait(action: Action): boolean {
   if (action.do === 'wait' || action.do === 'steps') return false
-  if (action.do === 'cut') return needsLeader([action.from, action.to])
-  if (action.do === 'heal') return needsLeader(action.what)
-  return (action.do !== 'fault' && action.do !== 'choose') || needsLeader(action.nodes)
+  return action.do !== 'fault' || action.family !== 'exec' || needsLeader(action.nodes)
 }
 
 function madeExact(step: PlanStep, exact: Written): PlanStep {
