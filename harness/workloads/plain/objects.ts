@@ -55,7 +55,8 @@ const PROBES_PER_KEY = 8
 
 const CHECK: OptionTable = {
   check: {
-    summary: 'what is checked: durability allows stale reads, and reads of a write that is later undone',
+    summary:
+      'what is checked: durability allows stale reads, and reads of a write that is later undone, if the client reports that write as info, not as fail',
     values: ['linearizability', 'durability'],
     default: 'linearizability',
     omitsDefault: true,
