@@ -2,7 +2,13 @@
 
 import type { Crashes } from '../harness/core/crash.ts'
 import { isFindingName } from '../harness/core/doubts/doubt.ts'
-import { comparisonText, expectableIn, meetsExpectation } from '../harness/core/results/expectation.ts'
+import {
+  comparisonText,
+  deathsIn,
+  expectableIn,
+  kindsOf,
+  meetsExpectation,
+} from '../harness/core/results/expectation.ts'
 import { hasOnlyKnown } from '../harness/core/results/known.ts'
 import type { WriteDamage } from '../harness/core/results/missed-write.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
@@ -29,6 +35,8 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violatio
   readonly missed?: readonly string[]
   /** For an invalid attempt, the names of the checks that failed and of the anomalies found. For an unknown one, the codes of its doubts. */
   readonly kinds?: readonly string[]
+  /** The names of the crashes and exits that no fault explains, if there are any. */
+  readonly deaths?: readonly string[]
   /** Set if the attempt is unknown only because of findings that `known` lists. */
   readonly isKnown?: true
   /** Set if only the checks of Raft's internal rules found a violation, which may be unrelated to the guarantee under test. */
@@ -61,6 +69,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
       const { outcome, verdict, totals, timings, violations, damage } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
       const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
+      const deaths = deathsIn(record)
       return [
         {
           outcome,
@@ -70,6 +79,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
           seconds,
           missed,
           kinds: expectableIn(record),
+          ...(deaths.length > 0 && { deaths }),
           ...(hasOnlyKnown([record], plan.known) && { isKnown: true as const }),
           ...(violations && { violations }),
           ...(damage && { damage: damage.kind }),
@@ -132,12 +142,18 @@ export type Compared = { readonly isMet: boolean; readonly sentence: string }
 
 /** `--expect` is compared with all attempts together, because a defect seldom shows in every scenario variant and seed. */
 export function comparedWith(expected: Expectation, forms: readonly FormAttempts[]): Compared {
-  const { verdict, kinds } = foundIn(forms)
+  const { verdict, kinds: counted } = foundIn(forms)
   const passes = (result: AttemptResult) => result.verdict === 'valid' || result.isKnown
   if (expected.verdict === 'valid' && verdict !== 'valid' && forms.every(({ results }) => results.every(passes)))
     return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
   const shown = forms.flatMap((form) => form.shown?.record ?? [])
-  const isMet = meetsExpectation(expected, verdict, shown, kinds)
+  // The shown records may have been searched for hidden anomalies after they were counted.
+  const more = [
+    ...shown.flatMap(kindsOf),
+    ...forms.flatMap(({ results }) => results.flatMap(({ deaths = [] }) => deaths)),
+  ]
+  const kinds = [...counted, ...more]
+  const isMet = meetsExpectation(expected, verdict, shown, { kinds, known: forms[0]?.plan.known })
   return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }
 

@@ -1,8 +1,10 @@
 /** The rows of the table of options (options.ts) that say which crashes, findings and anomalies may pass. */
+import { isFindingName } from './doubts/doubt.ts'
 import { UsageError } from './errors.ts'
 import { MAPPING, ON_BY_DEFAULT, option } from './option-kinds.ts'
 import { CELLS, DIRECTED, RUNS } from './option-places.ts'
-import { malformed, parseSettings } from './option-values.ts'
+import { expectationOf, malformed, parseSettings } from './option-values.ts'
+import type { Expectation } from './scenario.ts'
 
 const KNOWN: typeof MAPPING = {
   ...MAPPING,
@@ -34,10 +36,32 @@ export const TOLERATED = {
   ),
 }
 
+type Asked = {
+  readonly known?: object | undefined
+  readonly expect?: string | Expectation | undefined
+  readonly stopOnViolation?: unknown
+}
+
+/** Only a named anomaly fails beside a crash or an exit, so only such an expectation has a use for `known`. */
+export function namesAnomaly(expect: Asked['expect']): boolean {
+  const expected = typeof expect === 'string' ? expectationOf(expect) : expect
+  return expected?.verdict === 'invalid' && expected.anomaly !== undefined
+}
+
 /** Throws UsageError NOT_TOGETHER if `known` comes with an option that ends the search at the first anomaly. */
-export function checkKnown({ known, expect, stopOnViolation }: { readonly [name: string]: unknown }): void {
+export function checkKnown({ known, expect, stopOnViolation }: Asked): void {
   if (known === undefined || (expect === undefined && stopOnViolation !== true)) return
-  throw new UsageError('NOT_TOGETHER', `known cannot be combined with ${expect ? 'expect' : 'stopOnViolation'}`, {
-    hint: 'With both, a known anomaly could hide another. Remove one of them.',
-  })
+  if (stopOnViolation === true || !namesAnomaly(expect))
+    throw new UsageError(
+      'NOT_TOGETHER',
+      `known cannot be combined with ${stopOnViolation === true ? 'stopOnViolation' : 'expect, unless that names an anomaly'}`,
+      {
+        hint: 'With both, a known anomaly could hide another. Remove one of them.',
+      },
+    )
+  const other = Object.keys(known).find((name) => !isFindingName(name))
+  if (other !== undefined)
+    throw new UsageError('NOT_TOGETHER', `known takes only findings beside expect, and '${other}' is none`, {
+      hint: 'To accept several anomalies, list them all under known, and remove expect.',
+    })
 }

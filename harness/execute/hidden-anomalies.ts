@@ -3,6 +3,8 @@ import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
 import type { Case } from '../core/case.ts'
+import { namesAnomaly } from '../core/known-option.ts'
+import type { Expectation } from '../core/scenario.ts'
 import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
@@ -31,6 +33,16 @@ export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt)
   const facts = { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }
   const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
   return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
+}
+
+/** An expected anomaly may hide a worse one. Without one, any violation fails the caller, so nothing is searched. */
+export function withHiddenBehind(
+  expected: Expectation | undefined,
+  form: FormAttempts,
+  prepared: readonly PreparedAttempt[],
+): FormAttempts {
+  const attempted = prepared.find(({ spec }) => spec === form.plan)
+  return attempted && namesAnomaly(expected) ? withHiddenInForm(form, attempted) : form
 }
 
 export function withHiddenInCase(

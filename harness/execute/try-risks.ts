@@ -43,6 +43,7 @@ export async function tryRisks(
   const errors: Error[] = []
   const { expect, known } = usual.scenario
   const hasUnaccepted = ({ record }: FinishedRun) => hasUnacceptedViolation(record, expect, known)
+  warnOfOtherWorkloads(risks, trials.workload, observer)
   for (const risk of risks) {
     const { settings, instead } = risk
     observer.onMessage?.(
@@ -74,8 +75,20 @@ export async function tryRisks(
   const results = [...record.results, ...doubtsAbout(rows, usual.scenario.attached && readBack?.problem)]
   const judged = judge(record.scenario, history, results, { ...circumstancesOf(record), riskTrials })
   const others = runs.filter((run) => run !== worst)
-  const isKnown = hasOnlyKnown([judged, ...others.map((run) => run.record)], usual.scenario.known)
+  const isKnown = expect === undefined && hasOnlyKnown([judged, ...others.map((run) => run.record)], known)
   return { ...worst, record: isKnown ? { ...judged, expectationMet: true } : judged, others }
+}
+
+function warnOfOtherWorkloads(risks: readonly Risk[], given: string | undefined, { onMessage }: Observer): void {
+  if (given === undefined) return
+  for (const {
+    settings,
+    exposedBy: { workload = given },
+  } of risks)
+    if (workload !== given)
+      onMessage?.(
+        `warning: --workload ${given} does not apply to the risk ${settings.join(', ')}, which needs the workload ${workload}`,
+      )
 }
 
 function doubtsAbout(rows: readonly RiskTrial[], whyUnread: string | undefined): RunRecord['results'] {

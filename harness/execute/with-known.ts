@@ -1,5 +1,5 @@
 /** Lets a single run pass if it shows only what `known` lists, by the rule that a suite has for its runs. */
-import { expectableIn } from '../core/results/expectation.ts'
+import { deathsIn, expectableIn } from '../core/results/expectation.ts'
 import { hasOnlyKnown } from '../core/results/known.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { FinishedRun } from './finished-run.ts'
@@ -9,9 +9,10 @@ import type { Observer } from './observer.ts'
 
 /** The verdict stays. A known anomaly may hide another, so the checkers first look behind it. */
 export function withKnown(finished: FinishedRun, prepared: PreparedRun, observer: Observer): FinishedRun {
-  const { known } = prepared.scenario
+  const { known, expect } = prepared.scenario
   if (known === undefined) return finished
   const record = withHiddenInRun(finished, prepared)
-  warnOfUnknownNames(known, expectableIn(record), observer)
+  warnOfUnknownNames(known, [...expectableIn(record), ...deathsIn(record)], observer)
+  if (expect !== undefined) return finished
   return { ...finished, record: hasOnlyKnown([record], known) ? { ...record, expectationMet: true } : record }
 }

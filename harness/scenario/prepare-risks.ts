@@ -87,6 +87,7 @@ function trialsOf(
 
   return {
     isSafe,
+    workload: options.workload === undefined ? undefined : scenario.workload,
     known: risksIn(declaredBy(run, scenario)),
     async prepare(risk, all, peerPort = system.runtime === 'containers' ? system.clientPort : undefined) {
       const changed = all.filter((each) => !curesToo(each, risk) || (isSafe && each === risk))

@@ -38,6 +38,8 @@ export type PreparedRun = ResolvedScenario &
     readonly trials?: {
       readonly isSafe: boolean
       readonly known: readonly Risk[]
+      /** The workload that the user has asked for, if any. */
+      readonly workload: string | undefined
       prepare(risk: Risk, all: readonly Risk[], peerPort?: number): Promise<PreparedRun>
     }
     /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */

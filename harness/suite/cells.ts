@@ -4,9 +4,11 @@
  */
 
 import { assignmentsOf } from '../core/configuration.ts'
+import { isFindingName } from '../core/doubts/doubt.ts'
 import { UsageError } from '../core/errors.ts'
 import { hasFields } from '../core/json.ts'
-import { rowsIn } from '../core/option-rows.ts'
+import { namesAnomaly } from '../core/known-option.ts'
+import { dashed, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
 import { RISKS, SAFE_RISKS } from '../core/results/risks.ts'
 import { takesAnyCluster } from '../execute/guarantees/choose-forms.ts'
@@ -78,7 +80,7 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}, fo
       return cell
     }),
   )
-  requireInherited({ ...common, ...overrides }, cells)
+  requireInherited(common, overrides, cells)
   return {
     ...(name !== undefined && { name: at(['name'], () => textOf(name, 'name')) }),
     ...(budget !== undefined && { budget: at(['budget'], () => textOf(budget, 'budget')) }),
@@ -86,13 +88,20 @@ export function expandSuite(definition: unknown, overrides: CellOptions = {}, fo
   }
 }
 
-function requireInherited(options: CellOptions, cells: readonly Cell[]): void {
-  const unused = Object.keys(options).find((option) => !cells.some((cell) => option in cell || option in cell.options))
+function requireInherited(common: CellOptions, overrides: CellOptions, cells: readonly Cell[]): void {
+  const unused = Object.keys({ ...overrides, ...common }).find(
+    (option) => !cells.some((cell) => option in cell || option in cell.options),
+  )
   if (unused === undefined) return
-  throw new UsageError('BAD_SUITE', `the option ${unused} applies to no cell of this suite`, {
-    hint: 'Leave it out.',
-    facts: { place: [unused] },
-  })
+  const isFlag = unused in overrides
+  throw new UsageError(
+    'BAD_SUITE',
+    `the option ${isFlag ? `--${dashed(unused)}` : unused} applies to no cell of this suite`,
+    {
+      hint: 'Leave it out.',
+      facts: isFlag ? { isFlag } : { place: [unused] },
+    },
+  )
 }
 
 function at<Value>(place: ValuePath, read: () => Value): Value {
@@ -173,9 +182,9 @@ function cellOf(
   axes: readonly string[],
   mask: Mask,
 ): Cell {
-  const all = combined(common, own)
+  const all = combined(inheritedBy(own, common), own)
   requireFitting(own, all)
-  const ownOnly = [...notInherited(all), ...(own.expect === undefined ? [] : ['known'])]
+  const ownOnly = notInherited(all)
   const valid = validFor(all)
   const picked = (options: CellOptions, keeps: (option: string) => boolean) =>
     Object.entries(options).filter(([option]) => keeps(option))
@@ -190,6 +199,14 @@ function cellOf(
     ...options
   } = fitting(combined(all, overrides))
   return { name, place, options, ...(seeds !== undefined && { seeds: parseSeeds(seeds) }) }
+}
+
+/** A cell with its own `expect` has no use for the suite's known anomalies, but a known crash may come beside the one that it names. */
+function inheritedBy({ expect }: CellOptions, common: CellOptions): CellOptions {
+  if (expect === undefined) return common
+  const { known = {}, ...rest } = common
+  const findings = Object.entries(known).filter(([name]) => isFindingName(name) && namesAnomaly(expect))
+  return findings.length === 0 ? rest : { ...rest, known: Object.fromEntries(findings) }
 }
 
 /** Returns the suite's options that a cell leaves to the others, because it chooses its own workload, pace or cluster. */

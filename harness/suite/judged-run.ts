@@ -81,16 +81,17 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const figures = { ...given.figures, ...(headline && { headline }) }
   const forBaseline = { ...formerNamesOf(others), ...assertionsOf(records) }
   const run = { seed, verdict, kinds: records.flatMap(expectableIn), figures, ...forBaseline }
-  if (meetsExpectation(expected ?? { verdict: 'valid' }, verdict, records)) return { ...run, status: 'passed' }
+  if (meetsExpectation(expected ?? { verdict: 'valid' }, verdict, records, { known }))
+    return { ...run, status: 'passed' }
   const names = (list: typeof broken) => [...new Set(list.map((each) => listedName(each, known)))]
   const seen = [...names(broken), ...namesOfDoubts(findings)]
   const unlisted = findings.filter((each) => !isKnown({ name: nameOfDoubt(each) }, known))
   const { doubt, ...undecided } = seen.length === 0 ? {} : whatIsUndecided(records, known, given.isCutShort)
   const isAllKnown = seen.length > 0 && others.length + unlisted.length === 0
-  if (hasOnlyKnown(records, known, given.isCutShort)) return { ...run, found: seen, status: 'passed' }
+  if (!expected && hasOnlyKnown(records, known, given.isCutShort)) return { ...run, found: seen, status: 'passed' }
   const explained = explain()
   const finding = others.length === 0 ? unlisted[0] : undefined
-  const notListed = [...names(others), ...namesOfDoubts(unlisted)]
+  const notListed = [...(expected ? [] : names(others)), ...namesOfDoubts(unlisted)]
   const ofLoss = records.flatMap(({ results }) => consequencesOfLoss(results))
   const further = names(others).filter((name) => !isCovered(name, [explained.kind, ...ofLoss]))
   // A second bug could hide behind what comes with a loss, such as a stale read, so `any-loss` does not accept that.

@@ -52,6 +52,7 @@ export async function planSuite(path: string, options: SuitePlanOptions): Promis
       // An error in an inline plan already names its line, so it is rethrown unchanged.
       if (!(error instanceof UsageError) || (error.code === 'PLAN_MISTAKE' && error.facts['file'] === path)) throw error
       const { message, hint, facts } = error
+      if (facts['isFlag'] === true) throw error
       const line = lineOf((facts['place'] as ValuePath | undefined) ?? place)
       throw new UsageError(error.code, `${path}:${line}: ${about}${message}`, { ...(hint && { hint }), facts })
     }

@@ -12,6 +12,7 @@ import { expectationOf } from '../core/option-values.ts'
 import { withProject } from '../execute/guarantees/own-project.ts'
 import { checkAccept, prepareAttempts } from '../execute/guarantees/prepare-attempts.ts'
 import { runForms } from '../execute/guarantees/run-forms.ts'
+import { withHiddenBehind } from '../execute/hidden-anomalies.ts'
 import type { Observer } from '../execute/observer.ts'
 import { warnOfCrashes } from '../execute/warn-of-crashes.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
@@ -49,7 +50,7 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
           { repeat, out, stopOnViolation },
           { ...observer, testName: name },
         ))
-          forms.push(attempts)
+          forms.push(withHiddenBehind(expected, attempts, available))
         return forms
       }
       const forms = await runInTest(

@@ -136,5 +136,5 @@ function exitCode(record: CampaignRecord, expected: Expectation | undefined): nu
   if (expected === undefined) return EXIT[record.verdict]
   const { verdict, failing } = record
   const names = failing.flatMap(({ anomaly, cause }) => [anomaly?.name ?? [], cause?.anomalies ?? []].flat())
-  return exitCodeOf({ verdict, expectationMet: meetsExpectation(expected, verdict, [], names) })
+  return exitCodeOf({ verdict, expectationMet: meetsExpectation(expected, verdict, [], { kinds: names }) })
 }

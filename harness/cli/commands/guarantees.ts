@@ -27,6 +27,7 @@ import { prepareOnSystems } from '../../execute/guarantees/prepare-on-systems.ts
 import { type FormResult, hasOwnCluster } from '../../execute/guarantees/real-forms.ts'
 import { type FormsOptions, repeatTry, reportedForm, runForms } from '../../execute/guarantees/run-forms.ts'
 import { storedHistory } from '../../execute/guarantees/stored-attempt.ts'
+import { withHiddenBehind } from '../../execute/hidden-anomalies.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
@@ -73,7 +74,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     const onUntested = (form: FormAttempts) => showEnd(form, true)
     const options = { ...jobs, repeat, out, stopOnViolation, onLeftOut, onUntested }
     for await (const form of runForms(prepared, options, terminal)) {
-      forms.push(form)
+      forms.push({ ...form, attempts: withHiddenBehind(expected, form.attempts, prepared) })
       forms.sort((a, b) => placeOf(a) - placeOf(b))
       showEnd(form.attempts)
       if (given.json !== true && prepared.length === 1)

@@ -80,6 +80,11 @@ export function isFindingName(name: string): boolean {
   return FINDING_CODES.includes(name) || isCrashName(name)
 }
 
+/** Returns true if the name is that of a crash or an exit. No anomaly explains these, as it may explain that a system does not recover. */
+export function isDeathName(name: string): boolean {
+  return name === 'unexpected-exit' || name === 'crash' || isCrashName(name)
+}
+
 export function remedyOf(doubt: Doubt): string | undefined {
   if (doubt.advice !== undefined) return `${doubt.advice}.`
   return doubt.code === 'unspecified' ? undefined : rowOf(doubt)?.remedy

@@ -1,13 +1,15 @@
 /** Compares what was found with what `--expect` asked for. */
-import { doubtsOf, nameOfDoubt } from '../doubts/doubt.ts'
+import { doubtsOf, isDeathName, nameOfDoubt, REASONS } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import { expectedText } from '../option-values.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
 import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
+import { ANOMALY_NAMES } from './anomaly-kinds.ts'
 import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
+import type { KnownAnomalies } from './suite-result.ts'
 import { unexpectedBeside } from './unexpected-anomalies.ts'
 
 const NAMES_MAX = 4
@@ -18,25 +20,29 @@ type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
   const { anomaly } = expected
   if (verdict !== expected.verdict) return false
-  if (anomaly === ASSERTION_FAILED) return areOnlyAssertions(kinds)
-  return anomaly === undefined ? !areOnlyAssertions(kinds) : kinds.some((kind) => standsFor(anomaly, kind))
+  const isAssertion = areOnlyAssertions(kinds.filter((kind) => !isDeathName(kind)))
+  if (anomaly === ASSERTION_FAILED) return isAssertion
+  return anomaly === undefined ? !isAssertion : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
-/** Returns true if what was expected is found, and nothing else. `kinds` may add the names of runs whose records are gone. */
+/** `kinds` may add the names of runs whose records are gone. `known` may accept crashes and exits. */
+type Beside = { readonly kinds?: readonly string[]; readonly known?: KnownAnomalies | undefined }
+
+/** Returns true if what was expected is found, and nothing else. */
 export function meetsExpectation(
   expected: Expectation,
   verdict: Verdict,
   records: readonly Checked[],
-  kinds: readonly string[] = records.flatMap(expectableIn),
+  { kinds = records.flatMap(expectableIn), known }: Beside = {},
 ): boolean {
-  return isExpected(expected, verdict, kinds) && unexpectedIn(expected, records, kinds).length === 0
+  return isExpected(expected, verdict, kinds) && unexpectedIn(expected, records, { kinds, known }).length === 0
 }
 
-/** Returns the names of the violations that the expectation does not accept. A bare `invalid` accepts all. */
+/** Returns the names of the violations, crashes and exits that the expectation does not accept. A bare `invalid` accepts all. */
 export function unexpectedIn(
   { verdict, anomaly }: Expectation,
   records: readonly Checked[],
-  kinds: readonly string[] = [],
+  { kinds = [], known }: Beside = {},
 ): readonly string[] {
   const broken = records.flatMap(brokenIn)
   if (verdict !== 'invalid') return broken.map(({ name }) => name)
@@ -44,9 +50,20 @@ export function unexpectedIn(
   // These are the names of other runs, and the losses that only the totals have.
   const facts = records.flatMap((record) => record.facts ?? [])
   const others = kinds
+    .filter((name) => ANOMALY_NAMES.includes(name) || !(Object.hasOwn(REASONS, name) || isDeathName(name)))
     .filter((name) => !broken.some((each) => each.group === name || namesOf(each).includes(name)))
     .map((name) => facts.find((fact) => fact.name === name) ?? { name })
-  return unexpectedBeside(anomaly, [...broken, ...others])
+  const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...kinds], known)
+  return [...unexpectedBeside(anomaly, [...broken, ...others]), ...deaths]
+}
+
+/** Returns the names of a run's crashes and exits that no fault explains. */
+export function deathsIn(record: Checked): readonly string[] {
+  return doubtsOf(record).map(nameOfDoubt).filter(isDeathName)
+}
+
+function unlistedDeaths(names: readonly string[], known: KnownAnomalies = {}): readonly string[] {
+  return names.filter((name) => isDeathName(name) && !Object.keys(known).some((each) => standsFor(each, name)))
 }
 
 /** Returns a sentence such as 'Expected invalid:lost-write, but the verdict is invalid (stale-read).' */
@@ -61,14 +78,15 @@ export function comparisonText(
   const isListed = names.length > 0 && (!isMet || names.length <= NAMES_MAX)
   const found = `the verdict is ${verdict}${isListed ? ` (${names.join(', ')})` : ''}`
   const isBeside = !isMet && expected.anomaly !== undefined && isExpected(expected, verdict, kinds)
-  const rule = isBeside ? ' An expected anomaly excuses no worse one, and no damage of another kind.' : ''
+  const ofDeaths = kinds.some(isDeathName) ? ' A crash or an exit passes only if `known` lists it.' : ''
+  const rule = isBeside ? ` An expected anomaly excuses no worse one, and no damage of another kind.${ofDeaths}` : ''
   return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.${rule}`
 }
 
-/** Returns what a report calls the findings of a run: its anomalies, beginning with its name, or else the codes of its doubts. */
+/** Returns what a report calls the findings of a run: its anomalies, beginning with its name, and its crashes and exits, or else the codes of its doubts. */
 export function foundNames(record: Checked): readonly string[] {
   const broken = rankedIn(record)
-  return broken.length === 0 ? expectableIn(record) : broken.map(({ name }) => name)
+  return broken.length === 0 ? expectableIn(record) : [...broken.map(({ name }) => name), ...deathsIn(record)]
 }
 
 /** Works like `brokenIn`, but begins with the anomaly that names a run. An attempt keeps its order, since its facts name it. */

@@ -27,7 +27,7 @@ export function hasUnacceptedViolation(
   expected: Expectation | undefined,
   known: KnownAnomalies | undefined,
 ): boolean {
-  if (expected !== undefined) return unexpectedIn(expected, [record]).length > 0
+  if (expected !== undefined) return unexpectedIn(expected, [record], { known }).length > 0
   return brokenIn(record).some((each) => !isKnown(each, known))
 }
 

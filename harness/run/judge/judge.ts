@@ -20,7 +20,7 @@ import {
   type RunRecord,
 } from '../../core/results/record.ts'
 import { riskWarnings } from '../../core/risk-warnings.ts'
-import type { Expectation, Scenario } from '../../core/scenario.ts'
+import type { Scenario } from '../../core/scenario.ts'
 import { APP } from '../../core/service.ts'
 import { type CheckResult, mergeVerdicts, undecided, type Verdict } from '../../core/verdict.ts'
 import { errorClasses, outageFields } from './availability.ts'
@@ -141,15 +141,14 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
     ],
     ...(doubts.length > 0 && { doubts }),
     results,
-    ...(scenario.expect === undefined ? {} : { expectationMet: meets(scenario.expect, verdict, results) }),
+    ...compared(scenario, verdict, results),
   }
 }
 
 /** Adds the nodes' internal Raft events to a run's results. An anomaly may be renamed to a lost write, but the verdict stays. */
 export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
-  const { expect } = record.scenario
   const results = withLostWrite(record.results, inside.lostWrite)
-  return { ...record, results, ...(expect && { expectationMet: meets(expect, record.verdict, results) }), inside }
+  return { ...record, results, ...compared(record.scenario, record.verdict, results), inside }
 }
 
 /**
@@ -159,6 +158,10 @@ export function notLive(reason: string): CheckResult {
   return { ...undecided(RECOVERY, notReady(reason)), reason: `not live after the final heal: ${reason}` }
 }
 
-function meets(expected: Expectation, verdict: Verdict, results: readonly CheckResult[]): boolean {
-  return meetsExpectation(expected, verdict, [{ results }])
+function compared(
+  { expect, known }: Scenario,
+  verdict: Verdict,
+  results: readonly CheckResult[],
+): Pick<RunRecord, 'expectationMet'> {
+  return expect === undefined ? {} : { expectationMet: meetsExpectation(expect, verdict, [{ results }], { known }) }
 }

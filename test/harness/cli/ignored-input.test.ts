@@ -2,7 +2,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { main } from '../../../harness/cli/main.ts'
+import { tryRisks } from '../../../harness/execute/try-risks.ts'
 import { run } from '../../../harness/index.ts'
+import { loadPreparerWithRisks } from '../../../harness/scenario/prepare-risks.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
 import { guarantee, scenario, scenarios } from '../../../harness/vitest.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -75,10 +77,37 @@ describe('a suite', () => {
     expect(() => cellsOf({ nemesis: 'risks' })).toThrow('maxOutage applies to no cell')
   })
 
+  it('blames the flag, and no line, for a --time that applies to none', async () => {
+    const path = join(temporaryFolder(), 'suite.yaml')
+    writeFileSync(path, 'system: etcd\nnemesis: risks\n')
+    const [exitCode, text] = await refusalOf(`suite ${path} --time 20s`)
+    expect([exitCode, text.includes('suite.yaml:')]).toEqual([2, false])
+    expect(text).toContain('--time applies to no cell')
+  })
+
   it('gives an option only to the cells that can obey it', () => {
     const cells = cellsOf({ campaign: true }, { nemesis: 'risks' }, { nemesis: 'kill' })
     expect(cells.map(({ options }) => options.maxOutage)).toEqual([undefined, undefined, '1s'])
   })
+})
+
+it('--nemesis risks says before the first run which risks need another workload than the given one', async () => {
+  const preparer = await loadPreparerWithRisks({ system: 'etcd', nemesis: 'risks', workload: 'register' })
+  const { trials, ...prepared } = preparer.prepareOffline(1)
+  const risk = {
+    settings: ['reads=serializable'],
+    instead: 'reads=linearizable',
+    exposedBy: { nemesis: 'kill', workload: 'set' },
+  }
+  const known = [risk, { ...risk, settings: ['sync=off'], exposedBy: { nemesis: 'kill' } }]
+  const messages = []
+  const observer = { onMessage: (message) => messages.push(message) }
+  const stop = () => Promise.reject(new Error('the first run began'))
+  await expect(tryRisks({ ...prepared, trials: { ...trials, known } }, observer, stop)).rejects.toThrow()
+  expect(messages).toEqual([
+    'warning: --workload register does not apply to the risk reads=serializable, which needs the workload set',
+    'trying reads=serializable (1 of 2)',
+  ])
 })
 
 it('run() refuses an option that it would not obey', async () => {

@@ -49,7 +49,7 @@ describe('an expected anomaly', () => {
   it('does not excuse the loss of another attempt, whose record is gone', () => {
     const expected = expectationOf('invalid:stale-read')
     const kinds = ['stale-read', 'lost-write']
-    expect(meetsExpectation(expected, 'invalid', [recordOf(['stale-read'])], kinds)).toBe(false)
+    expect(meetsExpectation(expected, 'invalid', [recordOf(['stale-read'])], { kinds })).toBe(false)
     expect(comparisonText(expected, 'invalid', kinds)).toContain('An expected anomaly excuses no worse one')
   })
 })

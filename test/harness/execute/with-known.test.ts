@@ -1,9 +1,12 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
 import { because } from '../../../harness/core/doubts/doubt.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
 import { run } from '../../../harness/run-from-code.ts'
+import { expandSuite } from '../../../harness/suite/cells.ts'
+import { judgedRun } from '../../../harness/suite/judged-run.ts'
 import { comparedWith, formOf } from '../../../reports/form-attempts.ts'
-import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 describe('`known` outside a suite', () => {
   const BROKEN = {
@@ -38,9 +41,79 @@ describe('`known` outside a suite', () => {
   it.each([
     [['run', '--known=degraded'], 'a name and a reason'],
     [['run', '--known=degraded=why', '--expect=invalid'], 'cannot be combined with expect'],
+    [['run', '--known=lost-write=why', '--expect=invalid:stale-read'], 'only findings beside expect'],
     [['guarantees', '--system=raft-kv', '--known=stale-read=why'], "finding 'stale-read'"],
   ])('refuses %j', async (args, why) => {
     const { exitCode, stderr } = await ordeal(args, { cwd: temporaryFolder() })
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(why)])
+  })
+})
+
+describe('beside an expected anomaly', () => {
+  const expected = { verdict: 'invalid', anomaly: 'stale-read' }
+  const CRASH = { ...because('crash', 'n1 logged a crash'), name: 'crash-a-123abc' }
+  const EXIT = because('unexpected-exit', 'n1 exited')
+  const STALE = { checker: 'linearizability', verdict: 'invalid', anomalies: [{ name: 'stale-read' }] }
+  const recordOf = (verdict, ...doubts) => ({
+    verdict,
+    results: [...(verdict === 'invalid' ? [STALE] : []), ...doubts.map((each) => undecided('servers', each))],
+    facts: [],
+    timings: {},
+  })
+  const judged = (record, known) =>
+    judgedRun({ verdict: record.verdict, records: [record], figures: {} }, { expected, known }, () => ({ witness: '' }))
+  const compared = (known, ...records) =>
+    comparedWith(expected, [
+      formOf(
+        { known },
+        records.map((record) => [{ record }]),
+      ),
+    ])
+
+  it.each([
+    [CRASH, 'crash-a-123abc'],
+    [EXIT, 'unexpected-exit'],
+  ])('%j fails a cell and an attempt, unless it is known', (doubt, name) => {
+    const [record, known] = [recordOf('invalid', doubt), { [name]: 'a link' }]
+    expect(judged(record)).toMatchObject({ status: 'failed', failure: { cause: expect.stringContaining(name) } })
+    expect(judged(record, known).status).toBe('passed')
+    for (const later of [record, recordOf('unknown', doubt)]) {
+      const records = [recordOf('invalid'), later]
+      expect(compared(undefined, ...records)).toEqual({ isMet: false, sentence: expect.stringContaining(name) })
+      expect(compared(known, ...records).isMet).toBe(true)
+    }
+  })
+
+  it('an attempt that proved nothing is no second defect', () => {
+    const missed = recordOf('unknown', because('fault-missing', 'no fault came'))
+    expect(compared(undefined, recordOf('invalid'), missed).isMet).toBe(true)
+  })
+
+  it('a known crash does not stand in for the anomaly', () => {
+    expect(judged(recordOf('unknown', CRASH), { crash: 'a link' }).status).toBe('unknown')
+  })
+
+  it('a run takes known findings, and still needs the anomaly', async () => {
+    const options = { system: 'raft-kv', nemesis: 'none', time: '1s', seed: 1, out: temporaryFolder() }
+    const { record } = await run({ ...options, expect: 'invalid:stale-read', known: { crash: 'a link' } })
+    expect([record.verdict, record.expectationMet]).toEqual(['valid', false])
+  })
+
+  it('`guarantees` searches for what the anomaly hides', async () => {
+    const form = 'committed-write-survives:first-read --system raft-kv --seed 1 --set reads=serializable'
+    const attempt = () =>
+      ordealHere([...`guarantees ${form} --expect invalid:stale-read --out`.split(' '), temporaryFolder()])
+    expect((await attempt()).exitCode).toBe(0)
+    const anomalies = [{ name: 'garbage-read', sentence: 'a read returned 7, which nobody wrote', ops: [] }]
+    const search = vi.spyOn(linearizability, 'findHidden').mockReturnValue({ anomalies })
+    onTestFinished(() => search.mockRestore())
+    expect(await attempt()).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('garbage-read') })
+  })
+
+  it("a cell inherits only the findings among its suite's known", () => {
+    const include = [{ expect: 'invalid:stale-read' }, { expect: 'invalid' }, {}]
+    const known = { crash: 'a link', 'lost-write': 'a link' }
+    const { cells } = expandSuite({ known, include })
+    expect(cells.map(({ options }) => options.known)).toEqual([{ crash: 'a link' }, undefined, known])
   })
 })

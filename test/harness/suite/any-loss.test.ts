@@ -23,7 +23,7 @@ it('a directed scenario meets any-loss without listing it among its anomalies', 
     { name: 'write-survives-restart', kind: 'held', status: 'refuted', symptom: 'missing' },
   ]
   const shown = { record: { facts, results: [] } }
-  const forms = [{ shown, results: [{ verdict: 'invalid', kinds: ['write-survives-restart', 'any-loss'] }] }]
+  const forms = [{ plan: {}, shown, results: [{ verdict: 'invalid', kinds: ['write-survives-restart', 'any-loss'] }] }]
   expect(comparedWith({ verdict: 'invalid', anomaly: 'any-loss' }, forms)).toEqual({
     isMet: true,
     sentence: 'Expected invalid:any-loss, and the verdict is invalid (write-survives-restart).',
