@@ -21,7 +21,7 @@ export function composeWithClosing(
   const before = beforeClosing(whole)
   if (before === whole) return runCheckers(checkers, whole, run, budget)
   const closed = beforeEpilogue(whole)
-  // In a stored run whose closing phase is an appendix, that phase can be judged only if final reads follow it.
+  // In a run whose closing phase is an appendix, that phase can be judged only if final reads follow it.
   const wasReadAgain = (finalPhaseStart(closed) ?? 0) > before.length
   const turns = turnsThatDiffer(whole, run)
   const results = checkers.map((checker) => {

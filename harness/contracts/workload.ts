@@ -140,7 +140,7 @@ export type Workload = {
   finalGenerator(context: WorkloadContext): Generator
   /**
    * After the event `heal-all`, the closing phase resumes `generator`. A workload with this field promises that its final reads can
-   * run twice, so that they can also come before the workload overwrites anything.
+   * run twice, so that they can come both before and after that phase. Without it, they come only before.
    */
   readonly closing?: WorkloadClosing
   /**

@@ -1,6 +1,6 @@
 /**
- * The epilogue, in which each node leads in turn and old keys are written again, follows the history as an appendix. In some runs that
- * releases up to 0.8.0 stored, the appendix begins with the closing phase, which may have final reads of its own.
+ * The epilogue, in which each node leads in turn and old keys are written again, follows the history as an appendix. With some workloads
+ * of users, and in simulated runs up to 0.8.0, the appendix begins with the closing phase, which may have final reads of its own.
  */
 import type { CheckResult } from '../verdict.ts'
 import { computedList } from './computed-list.ts'

@@ -139,15 +139,28 @@ export class ClosingPhase {
   get awaited(): string | undefined {
     if (this.#stage === 'epilogue') return this.epilogue?.awaited
     if (this.#stage === 'progressing') return `${this.#progress?.awaited} (up to ${this.recoveryNs / 1e9} s)`
-    if (this.#stage === 'reading') return this.#lateWrites.awaited
     if (this.#stage === 'catching up') return 'the replicas to catch up'
-    return this.#stage === 'serving' ? `the system to serve as at first (up to ${this.recoveryNs / 1e9} s)` : undefined
+    if (this.#stage === 'serving') return `the system to serve as at first (up to ${this.recoveryNs / 1e9} s)`
+    return this.#lateWrites.awaited
   }
 
   *awaitClients(load: ResumedLoad): Stages {
     const { keptClients } = this.#parts
     if (keptClients && this.#subject.scenario.clientRecoveryMs !== undefined)
       yield clients(load.while(keptClients.awaitsClients))
+  }
+
+  /** Makes the final reads before the load resumes, for a workload that `readsBeforeClosing`. */
+  *readBeforeClosing(finalReads: () => Generator): Stages {
+    const { keptClients, isNotReady, isCutShort, renewClients } = this.#parts
+    const { closing } = this.#subject.workload
+    const isReady = !isNotReady() && !isCutShort() && !keptClients?.hasBrokenClient
+    if (isReady && !closing?.keepsClients) renewClients?.()
+    this.#wasAnswered = false
+    const beganNs = yield sequence()
+    yield finalReads()
+    // If the reads can run twice, those after the closing phase do the waiting.
+    if (isReady && closing === undefined) yield* this.#lateWrites.wait(finalReads, beganNs)
   }
 
   /** Resumes the load until the system serves. `finalReads` returns the final generator, with all that it has learnt so far. */
@@ -182,8 +195,7 @@ export class ClosingPhase {
   *read(finalReads: () => Generator, ofNewClients: () => Generator): Stages<number> {
     const { renewClients, isCutShort } = this.#parts
     const { workload } = this.#subject
-    const renews =
-      renewClients !== undefined && this.#served && !workload.judgesEachNode && !workload.closing?.keepsClients
+    const renews = renewClients !== undefined && this.#served && !workload.closing?.keepsClients
     this.#stage = 'reading'
     if (renews && workload.closing?.repeatsReads && !hasOwnChecker(workload)) {
       yield* this.#readOnce(finalReads())
@@ -253,15 +265,17 @@ export class ClosingPhase {
   }
 
   /**
-   * Unlike a shipped workload, a user's may overwrite a lost write when it resumes. So its final reads also come first, if they can run
-   * twice. A user's own checker might take those for the last ones.
+   * Unlike a shipped workload, a user's may overwrite a lost write when it resumes. So if its final reads can run twice, they also
+   * come first, until one is answered.
    */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
     const { workload } = this.#subject
-    if (isShippedWorkload(workload.name) || !workload.closing || workload.hasNoReads || hasOwnChecker(workload)) return
-    this.#wasAnswered = false
-    do yield finalReads()
-    while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs)
+    if (isShippedWorkload(workload.name) || !workload.closing || workload.hasNoReads) return
+    if (!readsBeforeClosing(workload)) {
+      this.#wasAnswered = false
+      yield finalReads()
+    }
+    while (!this.#wasAnswered && (yield sleep(1e9)) < untilNs) yield finalReads()
   }
 
   *#rounds(load: ResumedLoad, finalReads: () => Generator, untilNs: number): Stages<number> {
@@ -287,6 +301,14 @@ export class ClosingPhase {
       if ((recovery.hasRefusals ? toNs : fromNs) >= untilNs) return toNs
     }
   }
+}
+
+/**
+ * A user's workload may overwrite a lost write when it resumes. If its final reads cannot run twice, or if its own checker sees only one
+ * round of them, then that round must come before the closing phase.
+ */
+export function readsBeforeClosing(workload: Workload): boolean {
+  return !isShippedWorkload(workload.name) && (workload.closing === undefined || hasOwnChecker(workload))
 }
 
 function hasOwnChecker({ checkers }: Workload): boolean {

@@ -2,7 +2,7 @@
 import type { Program } from '../../conductor/protocol.ts'
 import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { Workload } from '../../contracts/workload.ts'
-import type { ClosingPhase } from './closing.ts'
+import { type ClosingPhase, readsBeforeClosing } from './closing.ts'
 import type { ResumedLoad } from './resumed-load.ts'
 import { inStages, type Stages } from './stages.ts'
 
@@ -11,6 +11,8 @@ export type LastPhaseParts = {
   readonly closing: ClosingPhase
   readonly load: ResumedLoad
   readonly heal: Generator
+  /** The final reads for a workload that `readsBeforeClosing`. Its checkers do not expect them to wait for late replicas. */
+  readonly plainReads: () => Generator
   /** The final reads that wait for late replicas. */
   readonly finalReads: Generator
   /** The same reads for new clients, if they differ. */
@@ -18,6 +20,7 @@ export type LastPhaseParts = {
 }
 
 export function endingOf(parts: LastPhaseParts): Program['phases'] {
+  if (readsBeforeClosing(parts.workload)) return closingAsAppendix(parts)
   const { heal, serve, read, loading, reading } = stagesOf(parts)
   const comesLast = parts.workload.closing?.comesLast === true
   function* recover(): Stages {
@@ -31,6 +34,26 @@ export function endingOf(parts: LastPhaseParts): Program['phases'] {
   return [
     { phase: 'recovery', generator: comesLast ? inStages(recover) : inStages(recover, loading) },
     { phase: 'final', generator: comesLast ? inStages(finish, reading, loading) : inStages(finish, reading) },
+  ]
+}
+
+/** A checker may take whatever follows the mark of the final phase for the last reads, so the resumed load goes into the appendix. */
+function closingAsAppendix(parts: LastPhaseParts): Program['phases'] {
+  const { heal, serve, read, loading, reading } = stagesOf(parts)
+  let plainReads = parts.plainReads()
+  const learning = (event: GeneratorEvent) => {
+    plainReads = plainReads.update(event)
+  }
+  const phases: Program['phases'] = [
+    { phase: 'recovery', generator: inStages(heal) },
+    { phase: 'final', generator: inStages(() => parts.closing.readBeforeClosing(() => plainReads), learning) },
+  ]
+  if (parts.workload.closing === undefined)
+    return [...phases, { phase: 'closing', generator: inStages(serve, loading, reading) }]
+  return [
+    ...phases,
+    { phase: 'closing', generator: inStages(serve, loading) },
+    { phase: 'final', generator: inStages(read, reading) },
   ]
 }
 

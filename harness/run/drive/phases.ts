@@ -90,7 +90,8 @@ export function runProgram(subject: Subject, schedule: Schedule, nodes: readonly
     // The start of a client program takes time, so only one new client of each node repeats the reads.
     const repeatedReads =
       workload.closing?.repeatsReads && finalReads({ ...context, readers: nodes.length, hasNewClients: true })
-    const ending = endingOf({ workload, closing, load: resumed, heal, finalReads: finalReads(context), repeatedReads })
+    const reads = { plainReads: finalReads, finalReads: finalReads(context), repeatedReads }
+    const ending = endingOf({ workload, closing, load: resumed, heal, ...reads })
     return [...ending, ...epilogueOf(closing, finalReads(context))]
   }
   return {

@@ -39,6 +39,11 @@ export const leadership: Workload = {
   finalGenerator: ({ concurrency, nodes = concurrency, election = USUAL_ELECTION }) =>
     timeLimit((election.electsWithinMs + BEYOND_BOUND_MS) * 1e6, untilOneLeader(Math.min(nodes, concurrency))),
   judgesEachNode: true,
-  closing: { comesLast: true, isServed: { act: (token) => token !== null, commit: (done) => done !== null } },
+  closing: {
+    comesLast: true,
+    // The final phase times an election, and the start of new clients would count against the system.
+    keepsClients: true,
+    isServed: { act: (token) => token !== null, commit: (done) => done !== null },
+  },
   checkers: ['leadership', 'stats'],
 }

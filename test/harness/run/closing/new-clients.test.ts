@@ -36,6 +36,25 @@ describe('a store whose new clients reach another primary', () => {
   })
 })
 
+it('new clients make the final reads of eventually, and so find effects that only the old ones see', async () => {
+  const { verdict, anomalies } = await onServers('eventually', deposed, { set: ['quiet=2s'] })
+  expect([verdict, anomalies]).toEqual(['invalid', expect.arrayContaining([expect.stringMatching(/lost|vanish/)])])
+})
+
+it.each([
+  ['lease', true],
+  ['watch', true],
+  ['leadership', false],
+])('a correct store is valid under %s, and whether new clients end the run is %s', async (workload, isRenewed) => {
+  let newestMs = 0
+  function refuses(call) {
+    newestMs = Math.max(newestMs, connectedMs(call))
+    return false
+  }
+  const { verdict } = await onServers(workload, { fromMs: 0, refuses }, { nemesis: 'none' })
+  expect([verdict, newestMs >= END_MS]).toEqual(['valid', isRenewed])
+})
+
 it('a loss that old and new clients both see is not blamed on two primaries', async () => {
   const { verdict, record } = await onServers('list', { dataFor: ({ nowMs, onset }) => nowMs > END_MS && onset.data })
   expect(verdict).toBe('invalid')
