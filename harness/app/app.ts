@@ -59,7 +59,7 @@ export class App {
     namedBy: (message) => this.feeds[0]?.inputs.inputsIn?.(message) ?? idsIn(message, this.#isInput),
   })
   readonly stranded: StrandedWork = new StrandedWork(this)
-  readonly ownExits: OwnExits = new OwnExits()
+  readonly ownExits: OwnExits = new OwnExits(this)
   /** It aborts when the application is stopped, and with it every wait. */
   readonly signal: AbortSignal
   /** `stop` undoes what this list has. */
@@ -229,9 +229,8 @@ export class App {
       follow: () => this.traffic?.follow() ?? UNREAD,
       isInput: this.#isInput,
       trails: this.trails,
-      // Until an input has had a result, instances may still race to set things up.
-      onExitAtWork: (instance, ending) => {
-        if (this.handled > 0 && !this.signal.aborted) this.ownExits.noteExit(instance, ending)
+      onOwnExit: (instance, ending) => {
+        if (!this.signal.aborted) this.ownExits.noteExit(instance, names, ending)
       },
       made: this.made,
       signal: this.signal,

@@ -52,7 +52,7 @@ export type InstanceParts = AppProgram & {
   readonly folder: string
   readonly logs: string
   readonly onProcess: OnProcess
-  readonly onExitAtWork: Own['onExitAtWork']
+  readonly onOwnExit: Own['onOwnExit']
   readonly made: UndoList
   readonly signal: AbortSignal
 }
@@ -67,16 +67,19 @@ type Own = {
   readonly namesEngine: boolean
   readonly folder: string
   readonly port: number
+  /** When the present process first connected to a server or a database. */
+  readonly life: { connectedMs: number | undefined }
   readonly readyOnce: 'consumes' | 'listens' | 'connects'
-  /** It is called if the instance exits by itself after it has asked for inputs, or has listened for them. */
-  readonly onExitAtWork: (name: string, ending: ExitDetails | undefined) => void
+  /** It is called if the instance exits by itself at its work, or fails in any start but its first. */
+  readonly onOwnExit: (instance: Instance, ending: ExitDetails | undefined) => void
 }
 
 /** Opens the proxies of the instance with this index, and starts nothing yet. */
 export async function prepareInstance(name: string, index: number, parts: InstanceParts): Promise<Instance> {
-  const { command, env = {}, advertising, watch, made, trails, onExitAtWork } = parts
+  const { command, env = {}, advertising, watch, made, trails, onOwnExit } = parts
   const gate = new Gate()
   const followed = parts.follow()
+  const life: Own['life'] = { connectedMs: undefined }
   const allText = [command, ...Object.values(env)].join(' ')
   const databases = relayedBy(allText)
   const toBrokers = await LoopbackProxies.open(parts.addresses, {
@@ -84,6 +87,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
     watch,
     requests() {
       gate.counts.toServers += 1
+      life.connectedMs ??= performance.now()
       return gate.pass(followed.reader(), trails.tap(name, BROKERS))
     },
   })
@@ -92,6 +96,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const toDatabases = await LoopbackProxies.open(databases, {
     requests({ host, port }) {
       gate.counts.toDatabases += 1
+      life.connectedMs ??= performance.now()
       return gate.pass(database, trails.tap(name, `${host}:${port}`))
     },
   })
@@ -121,7 +126,7 @@ export async function prepareInstance(name: string, index: number, parts: Instan
   const usually = placeholdersIn(allText).includes('port') ? 'listens' : 'connects'
   const readyOnce = parts.mustConsume ? 'consumes' : usually
   const own = { server, gate, database, trails, followed, folder, port, namesEngine: namesEngine(allText) }
-  return new Instance({ ...own, readyOnce, onExitAtWork, proxies: [toBrokers, toDatabases] }, parts.signal)
+  return new Instance({ ...own, life, readyOnce, onOwnExit, proxies: [toBrokers, toDatabases] }, parts.signal)
 }
 
 export class Instance {
@@ -140,6 +145,8 @@ export class Instance {
   readonly #own: Own
   readonly #signal: AbortSignal
   #shouldRun = false
+  /** Its first start, in which it may race with the others to set things up, is over. */
+  #isSetUp = false
   #mayHaveContainer: boolean
   /** The gate's counts when the process last started or ended. */
   #before = { consume: 0, toServers: 0 }
@@ -155,9 +162,10 @@ export class Instance {
     this.gate = own.gate
     this.database = own.database
     own.server.listeners.push((change, ending) => {
-      if (change === 'exit' && this.#shouldRun && (this.consumes || this.listens)) own.onExitAtWork(this.name, ending)
+      if (change === 'exit') this.#reportExit(ending)
       this.#before = { ...own.gate.counts }
       this.listens = false
+      if (change === 'start') own.life.connectedMs = undefined
       if (change === 'start') this.startedMs = performance.now()
       // This fails only when the test is over, or when no process can be started, which then shows as a lack of results.
       else this.#afterExit().catch(() => {})
@@ -167,6 +175,11 @@ export class Instance {
   /** True if the present process has asked for inputs. Until then, it is starting or standing by. */
   get consumes(): boolean {
     return this.gate.counts.consume > this.#before.consume
+  }
+
+  /** From this time on a fault can reach the present process. A hold that is healed together with a kill ends just after the start. */
+  get exposedMs(): number {
+    return Math.min(this.#own.life.connectedMs ?? Infinity, this.startedMs + CONNECT_MS)
   }
 
   async whyNotReady(): Promise<string | undefined> {
@@ -248,6 +261,14 @@ export class Instance {
 
   #note(what: Parameters<Trails['noteOnInstance']>[1]): void {
     this.#own.trails.noteOnInstance(this.name, what, this.gate.isHolding)
+  }
+
+  #reportExit(ending: ExitDetails | undefined): void {
+    const wasAtWork = this.consumes || this.listens
+    // A job that neither consumes nor listens may end when it is done.
+    const hasFailed = this.#isSetUp && ending?.how !== 'exit code 0'
+    if (this.#shouldRun && (wasAtWork || hasFailed)) this.#own.onOwnExit(this, ending)
+    this.#isSetUp ||= wasAtWork || !this.#shouldRun
   }
 
   async #afterExit(): Promise<void> {

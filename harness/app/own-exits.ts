@@ -1,17 +1,34 @@
-/**
- * Ordeal restarts an instance that exits, as a restart policy would. That excuses an exit while the instance starts, and while a fault
- * may have taken away something that it needs. Any fault counts, since even the kill of another instance changes a consumer's group.
- */
+/** Ordeal restarts an instance that exits, as a restart policy would. So the same rule excuses the exit: something that it needs was away. */
 import type { ExitDetails } from '../contracts/watch.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
 import { isFaultOp, type Op } from '../core/history/op.ts'
-import { AFTERMATH_NS } from '../core/results/exits.ts'
+import { type AwayPeriod, endsProcesses, wasAnyAway } from '../run/servers/absences.ts'
+
+/** `nodes` is empty until the fault has been applied. `handled` counts the inputs with a result when the fault was healed. */
+type SeenFault = {
+  readonly stopsNodes: boolean
+  readonly fromNs: number
+  nodes: readonly string[]
+  toNs: number
+  handled?: number
+}
+
+type Application = { readonly handled: number }
+
+/** This name stands for all that an instance may need: the servers, and the instances of other programs. */
+const NEEDED = '*'
+
+const nowNs = (): number => performance.now() * 1e6
 
 export class OwnExits {
-  readonly #inForce = new Set<number>()
+  readonly #app: Application
+  readonly #faults = new Map<number, SeenFault>()
   /** The first unexplained exit of each instance. */
   readonly #doubts = new Map<string, Doubt>()
-  #lastFaultMs = -Infinity
+
+  constructor(app: Application) {
+    this.#app = app
+  }
 
   get doubts(): readonly Doubt[] {
     return [...this.#doubts.values()]
@@ -19,19 +36,42 @@ export class OwnExits {
 
   note(op: Op): void {
     if (!isFaultOp(op)) return
-    const { fault, phase } = op.value
+    const { fault: id, phase, nodes } = op.value
+    if (phase === 'skipped') this.#faults.delete(id)
     // A fault may act before it is recorded as applied.
-    if (phase === 'planned' || phase === 'applied') this.#inForce.add(fault)
-    if (phase === 'skipped' || phase === 'healed') this.#inForce.delete(fault)
-    if (phase === 'healed') this.#lastFaultMs = performance.now()
+    if ((phase === 'planned' || phase === 'applied') && !this.#faults.has(id))
+      this.#faults.set(id, { stopsNodes: endsProcesses(op.f), fromNs: nowNs(), nodes: [], toNs: Infinity })
+    const fault = this.#faults.get(id)
+    if (fault === undefined) return
+    if (phase === 'applied') fault.nodes = nodes
+    if (phase === 'healed') Object.assign(fault, { toNs: nowNs(), handled: this.#app.handled })
   }
 
-  /** The caller passes the exits of instances that had begun to work. */
-  noteExit(node: string, { how, lines = [] }: ExitDetails = {}): void {
-    const isExplained = this.#inForce.size > 0 || performance.now() - this.#lastFaultMs < AFTERMATH_NS / 1e6
-    if (isExplained || this.#doubts.has(node)) return
+  /** `replicas` names all instances of this one's program. */
+  noteExit(
+    { name: node, exposedMs }: { readonly name: string; readonly exposedMs: number },
+    replicas: readonly string[],
+    { how, lines = [] }: ExitDetails = {},
+  ): void {
+    const { handled } = this.#app
+    // Before the first result and the first fault, instances may still race to set things up.
+    if ((handled === 0 && this.#faults.size === 0) || this.#doubts.has(node)) return
+    const exitNs = nowNs()
+    const periods = [...this.#faults.values()].flatMap((fault) => this.#periodsOf(fault, node, replicas, handled))
+    // An instance may work with one server and notice only later that another was away, so its results do not end an absence.
+    const life = { startNs: exposedMs * 1e6, exitNs, reportedNs: exitNs, servedNs: undefined }
+    if (wasAnyAway(periods, life, { node, needed: [NEEDED], called: [node], hasConsumers: true })) return
     const sentence = `${node} exited${how === undefined ? '' : ` with ${how}`}, and no fault explains that`
     const doubt = because('unexpected-exit', sentence, "Look for the cause in that instance's log")
     this.#doubts.set(node, { ...doubt, ...(lines.length > 0 && { log: { node, lines } }) })
+  }
+
+  #periodsOf(fault: SeenFault, node: string, replicas: readonly string[], handled: number): readonly AwayPeriod[] {
+    const { stopsNodes, nodes, fromNs, toNs } = fault
+    const hitsOnly = (names: readonly string[]) => nodes.length > 0 && nodes.every((each) => names.includes(each))
+    // A stalled replica may hold a lock that this instance waits for, whereas a dead one holds nothing.
+    if (hitsOnly(replicas)) return stopsNodes ? [] : [{ nodes: [node], fromNs, toNs, isStall: true }]
+    // A healed server may still be starting until an input has a result again.
+    return [{ nodes: [NEEDED], fromNs, toNs: fault.handled === handled ? Infinity : toNs }]
   }
 }

@@ -7,7 +7,7 @@ import { because, type Doubt } from '../core/doubts/doubt.ts'
 import { Calm } from '../core/history/calm.ts'
 import type { Op } from '../core/history/op.ts'
 import type { InputEvent, TriedStep } from '../core/results/service.ts'
-import { AFTERMATH_NS } from '../run/drive/effect-waits.ts'
+import { JUST_HEALED_NS } from '../run/drive/effect-waits.ts'
 import type { Feed } from './feed.ts'
 import type { SentInput } from './ledger.ts'
 import type { Trails } from './trails.ts'
@@ -117,7 +117,7 @@ export class StrandedWork {
   /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
   #awaitedIn({ ledger, rate }: Feed): readonly SentInput[] {
     // While inputs flow, some are always under way, so only those that have met a fault or been overtaken are awaited.
-    const lastMs = this.#calmMs.from + AFTERMATH_NS / 1e6
+    const lastMs = this.#calmMs.from + JUST_HEALED_NS / 1e6
     const isOfFault = ({ sentMs, missingSince }: SentInput) =>
       missingSince !== undefined || sentMs <= lastMs || rate === 0
     // A service that works out of order always has overtaken inputs, so one counts only once it is later than any other has been.

@@ -74,6 +74,8 @@ export interface AsyncCluster {
    * has it.
    */
   status?(): Promise<readonly NodeStatus[]>
+  /** Reports the exits that were left for later, because their watchers can wait. */
+  lookForExits?(): Promise<unknown>
   /** Returns the terms and roles that the nodes have reported so far, if the system has `reportsStatus`. */
   terms?(): readonly TermSpan[]
   /** Gives access to the messages between the nodes. It is absent unless a proxy runs between them. */

@@ -67,6 +67,8 @@ export type SystemFacts = {
   readonly plainValues?: true
   /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/checking-a-client.md. */
   readonly hasClientProgram?: true
+  /** The client follows no redirect and no address that a server advertises, as that of `httpClient()`. */
+  readonly callsOnlyItsNode?: true
   readonly options: OptionTable
   /** Describes how the system takes settings and configuration files in the vendor's own format, if it does. */
   readonly configuration?: Configurable

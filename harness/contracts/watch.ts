@@ -5,11 +5,12 @@ import type { MessagePattern } from '../core/raft/message.ts'
 /**
  * `start` and `exit` are about a server's process, whether a fault or the server itself was the cause. `file` fires
  * when ordeal's file system suspends one of the server's calls, because a `trap` step asked for that. `held-line` fires when such a
- * step has stopped a thread at a log line.
+ * step has stopped a thread at a log line. With `canWait`, a cluster that would have to poll may report an exit as late as
+ * the next kill, or the end.
  */
 export type Watched =
   | { readonly on: 'log'; readonly pattern: RegExp }
-  | { readonly on: 'start' | 'exit' }
+  | { readonly on: 'start' | 'exit'; readonly canWait?: boolean }
   | { readonly on: 'file' }
   | { readonly on: 'held-line' }
   | { readonly on: 'mark'; readonly name: string }
@@ -31,6 +32,8 @@ export type WatchedEvent = {
   readonly hasRestartPolicy?: true
   /** An exit has this if the node went on running, and a supervisor inside it started the server again. */
   readonly isInside?: true
+  /** An exit has this if the server was found dead although no kill had hit it. It may have exited long before. */
+  readonly isFoundLate?: true
   /** Returns true if a membership change may have taken the node's vote by the time of this exit. Call it late, since that is known only afterwards. */
   readonly wasNonVoter?: () => boolean
   readonly ending?: ExitDetails

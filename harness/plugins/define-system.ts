@@ -221,6 +221,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     ...(functions === undefined && { doesWhatIsAsked: true }),
     plainValues: true,
     ...('isProgram' in client && { hasClientProgram: true }),
+    ...('callsOnlyItsNode' in client && { callsOnlyItsNode: true }),
     ...(reportsStatus(definition) && { reportsStatus: true }),
     ...(followsLeader === true && { followsLeader }),
     ...(definition.exitsWhenCutOff === true && { exitsWhenCutOff: true }),

@@ -92,7 +92,11 @@ export function httpClient(options: HttpClientOptions): ClientOpener {
     return { invoke, close: async () => agent.destroy() }
   }
   const functions = FUNCTIONS.filter((f) => options[f] !== undefined)
-  return Object.assign(opener, { functions }, options.status !== undefined && { reportsStatus: true })
+  return Object.assign(
+    opener,
+    { functions, callsOnlyItsNode: true },
+    options.status !== undefined && { reportsStatus: true },
+  )
 }
 
 /** Only the end of its connection ends such a body, so a server that dies after the headers seems to have sent an empty value. */

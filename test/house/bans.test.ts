@@ -33,6 +33,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/host/',
       'harness/runtime/leader/',
       'harness/runtime/local/',
+      'harness/runtime/servers/',
       'harness/app/',
       'harness/client-check/',
       'harness/command-client/',

@@ -43,6 +43,12 @@ export const signal: CrashReader = {
   },
 }
 
+/** A stack may follow this critical line of gunicorn, and is not the better report here. */
+export const workerTimeout: CrashReader = {
+  opening: /WORKER TIMEOUT \(pid:/,
+  read: () => ({ error: 'worker timeout', frames: [], reason: 'worker timeout', from: 0, to: 0 }),
+}
+
 /** These lines are those of Erlang, of the JVM outside its heap, of V8, of Rust and of the kernel. */
 export const outOfMemory: CrashReader = {
   opening: anyOf(

@@ -23,7 +23,7 @@ const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
   [
     'timeout',
     [
-      /timed[ _]?out|\belapsed\(|deadline[ _]?(has )?(exceeded|elapsed)|exceeded \w+ deadline|(i\/o|read|write|connect(ion)?|request) timeout/,
+      /timed[ _]?out|\belapsed\(|deadline[ _]?(has )?(exceeded|elapsed)|exceeded \w+ deadline|(i\/o|read|write|connect(ion)?|request|worker) timeout/,
       /timeout(exception|error|expired)|(^|: )(\w+_)?timeout($|:|_waiting| (while|waiting|after|exceeded|expired))/,
     ],
   ],

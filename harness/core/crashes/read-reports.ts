@@ -1,6 +1,6 @@
 /** Finds the crash reports among the lines of a log. It keeps only the lines within a reader's reach, so a log may have any size. */
 
-import { outOfMemory, signal } from './deaths.ts'
+import { outOfMemory, signal, workerTimeout } from './deaths.ts'
 import { elixir, erlang } from './erlang.ts'
 import { DISK_ERROR } from './expected.ts'
 import { go, goRace } from './go.ts'
@@ -34,7 +34,7 @@ const RUNTIMES = setOf(
   [erlang, elixir, jvm, jvmItself, node, nodeItself, python, pythonItself],
   [go, goRace, rust, assertion, sanitizer, abort, redisPanic, outOfMemory],
 )
-const ALL = setOf([packed], RUNTIMES.readers, [fatalLine, recoveredPanic, signal])
+const ALL = setOf([packed], RUNTIMES.readers, [workerTimeout, fatalLine, recoveredPanic, signal])
 
 /** `openings` spares most lines the tests of the single readers. */
 type Readers = { readonly readers: readonly CrashReader[]; readonly openings: RegExp }
@@ -50,7 +50,7 @@ const WAITING_MAX = 200
 /** A summary counts only if no full report of the same error follows it. */
 export function* readReports(log: Iterable<StampedLine>): Generator<FoundReport> {
   const waiting: FoundReport[] = []
-  for (const report of withDiskErrors(withStacksOfStarts(reportsBy(ALL, log)))) {
+  for (const report of withWorkerTimeouts(withDiskErrors(withStacksOfStarts(reportsBy(ALL, log))))) {
     const summary = report.form === 'full' ? waiting.findIndex(({ error }) => error === report.error) : -1
     if (summary !== -1) waiting.splice(summary, 1)
     if (report.form === 'summary') waiting.push(report)
@@ -85,6 +85,19 @@ function* withDiskErrors(reports: Iterable<FoundReport>): Generator<FoundReport>
     yield follows ? { ...report, reason: `${reason}: ${ofDisk?.reason}` } : report
     ofDisk =
       reason !== undefined && DISK_ERROR.test(reason) ? { reason, nextLine: first.number + to - from + 1 } : undefined
+  }
+}
+
+/** Gunicorn aborts a worker that has timed out, and then kills it. The worker's stack and its death have that timeout as their reason. */
+function* withWorkerTimeouts(reports: Iterable<FoundReport>): Generator<FoundReport> {
+  const timedOut = new Set<string | undefined>()
+  for (const report of reports) {
+    const { error, frames, first } = report
+    const pid = /\b(?:WORKER TIMEOUT|Worker) (?:\(pid:|with pid )(\d+)/.exec(first.text)?.[1]
+    if (pid !== undefined && workerTimeout.opening.test(first.text)) timedOut.add(pid)
+    const isAborted = timedOut.size > 0 && frames[0]?.includes('handle_abort') === true
+    const isKilled = /^SIG(ABRT|KILL)$/.test(error) && timedOut.delete(pid)
+    yield isAborted || isKilled ? { ...report, reason: 'worker timeout' } : report
   }
 }
 

@@ -22,7 +22,7 @@ const EVENTS_PER_TURN = 200
 export type AsyncDrive = Drive & {
   readonly cluster: Pick<
     AsyncCluster,
-    'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic'
+    'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic' | 'lookForExits'
   >
   readonly keepsClients?: true | undefined
   /** This monotonic clock returns whole nanoseconds since the start of the run. */
@@ -99,6 +99,7 @@ class AsyncDriver {
     clearTimeout(this.#wakeTimer)
     this.#closed.abort()
     await this.#clients.close()
+    await this.#drive.cluster.lookForExits?.()
     this.#drive.servers?.end()
   }
 

@@ -7,7 +7,7 @@ import type { Scenario } from '../../core/scenario.ts'
 import type { Awaited, Standstill } from './standstill-watch.ts'
 
 /** An input that is sent this soon after a heal may still meet the fault's damage, such as a dead connection in a pool. */
-export const AFTERMATH_NS = 1e9
+export const JUST_HEALED_NS = 1e9
 
 /** A short quiet time may be meant only for the end of a run, so a retry gets at least this long, unless the user gives a recovery time. */
 export const RETRY_MS = 10_000
@@ -45,7 +45,7 @@ export class EffectWaits implements Awaited {
     this.#noteOrder(op.time, calmNs ?? Infinity)
     if (calmNs === undefined) return
     if (newestShownNs < calmNs && work.newestShownNs >= calmNs) this.#workingNs = op.time
-    const { length } = work.unshown(calmNs + AFTERMATH_NS)
+    const { length } = work.unshown(calmNs + JUST_HEALED_NS)
     if (work.shown > shown && length < this.#outstanding) this.#movedNs = op.time
     this.#outstanding = length
   }
@@ -65,7 +65,7 @@ export class EffectWaits implements Awaited {
   giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
     const work = this.#work
     const isStuck = work.newestShownNs < calmNs
-    const ofFault = this.#isOverdue(nowNs, calmNs) ? work.unshown(calmNs + AFTERMATH_NS) : []
+    const ofFault = this.#isOverdue(nowNs, calmNs) ? work.unshown(calmNs + JUST_HEALED_NS) : []
     const inputs = ofFault.length > 0 || isStuck ? ofFault : this.#overtakenFor(this.#strandedNs, nowNs, calmNs)
     if (inputs.length === 0 || (this.#mayLose && !isStuck)) return []
     this.#hasGivenUp = true
@@ -82,7 +82,7 @@ export class EffectWaits implements Awaited {
     for (const [input, sinceNs] of this.#overtaken) {
       if (!input.isShown) continue
       this.#overtaken.delete(input)
-      if (input.sentNs > calmNs + AFTERMATH_NS) this.#usualDelayNs = Math.max(this.#usualDelayNs, nowNs - sinceNs)
+      if (input.sentNs > calmNs + JUST_HEALED_NS) this.#usualDelayNs = Math.max(this.#usualDelayNs, nowNs - sinceNs)
     }
     if (this.#mayLose) return
     for (const input of this.#work.unshown(this.#work.newestShownNs))
@@ -92,7 +92,7 @@ export class EffectWaits implements Awaited {
   /** Returns the inputs that were sent after the aftermath, and have been overtaken for longer than this. */
   #overtakenFor(lengthNs: number, nowNs: number, calmNs: number): readonly WatchedInput[] {
     return [...this.#overtaken].flatMap(([input, sinceNs]) =>
-      input.sentNs > calmNs + AFTERMATH_NS && nowNs - sinceNs > lengthNs ? input : [],
+      input.sentNs > calmNs + JUST_HEALED_NS && nowNs - sinceNs > lengthNs ? input : [],
     )
   }
 

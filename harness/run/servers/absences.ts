@@ -1,4 +1,5 @@
 /** Remembers when nodes were away from each other. Only then may a service exit, and leave the rest to its restart policy. */
+import { knownFamily } from '../../../nemesis/index.ts'
 import type { PortName, PortStep } from '../../contracts/ports.ts'
 import { AFTERMATH_NS } from '../../core/results/exits.ts'
 import { type ActionTimes, type Life, SURVIVED_NS } from './causes.ts'
@@ -69,13 +70,9 @@ export class Absences {
 
   /** Returns true if something that the service needs was away near the end of this life. `downs` are the times of dead servers. */
   explain(life: Life, needs: Needs, downs: readonly AwayPeriod[]): boolean {
-    const { node, needed } = needs
-    const matters = ({ nodes, isStall }: AwayPeriod): boolean =>
-      nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
-    if (needed.length === 0) return false
     // Two services that die together must not excuse each other.
     const earlier = downs.filter(({ fromNs }) => fromNs < life.exitNs)
-    return [...this.#all, ...earlier].some((absence) => matters(absence) && isNear(absence, life, needs))
+    return wasAnyAway([...this.#all, ...earlier], life, needs)
   }
 
   #placesOf(step: PortStep): readonly (readonly string[])[] {
@@ -86,6 +83,19 @@ export class Absences {
     const nodes = step.port === 'admin' ? this.#nodes : 'nodes' in step ? step.nodes : []
     return nodes.map((node) => [node])
   }
+}
+
+/** Returns true if a fault of this family ends the processes that it hits, and does not just stall them. */
+export function endsProcesses(type: string): boolean {
+  return knownFamily(type)?.effects?.includes('stops-node') === true
+}
+
+/** Returns true if one of these periods took something from the service that it needs, near the end of this life. */
+export function wasAnyAway(periods: readonly AwayPeriod[], life: Life, needs: Needs): boolean {
+  const { node, needed } = needs
+  const matters = ({ nodes, isStall }: AwayPeriod): boolean =>
+    nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
+  return needed.length > 0 && periods.some((period) => matters(period) && isNear(period, life, needs))
 }
 
 /**

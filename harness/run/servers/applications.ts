@@ -7,7 +7,7 @@ import type { Needs } from './absences.ts'
 
 /** What a run, a session and an attempt all know about their servers. An attempt has no workload of its own. */
 export type WatchedServers = Partial<Pick<Subject, 'system' | 'workload'>> & {
-  readonly scenario: Pick<Scenario, 'roles' | 'attached' | 'failsOnCrash'>
+  readonly scenario: Pick<Scenario, 'roles' | 'attached' | 'failsOnCrash' | 'maxOutageMs'>
   /** The user's own fault families are among these. */
   readonly families?: readonly FaultFamily[]
 }

@@ -17,6 +17,8 @@ export type Life = {
   readonly servedNs: number | undefined
   /** The node went on running, and a supervisor inside it started the server again. */
   readonly isInside?: true
+  /** The server was found dead at `exitNs`, and no kill had hit it. */
+  readonly isFoundLate?: true
   nextStartNs?: number
 }
 
@@ -28,7 +30,7 @@ type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; reado
 /** A node that still serves this long after a fault has survived it. */
 export const SURVIVED_NS = 5e9
 /** A real node that no client calls any more has survived a fault after this time. */
-const LONG_AGO_NS = 2 * AFTERMATH_NS
+export const LONG_AGO_NS = 2 * AFTERMATH_NS
 
 /** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
 export class Causes {
@@ -103,7 +105,8 @@ export class Causes {
     // A kill can end only the life that it met, however late that is reported. A kill of a dead server explains nothing.
     while (this.#kills[0] !== undefined && this.#kills[0].doneNs <= startNs && this.#kills[0].doneNs < exitNs)
       this.#kills.shift()
-    if (this.#kills[0] !== undefined && this.#kills[0].beganNs <= reportedNs && this.#kills.shift()) return 'kill'
+    const isKilled = !life.isFoundLate && this.#kills[0] !== undefined && this.#kills[0].beganNs <= reportedNs
+    if (isKilled && this.#kills.shift()) return 'kill'
     // The step of an upgrade does not name the node that it chose, but has started that node again when it returns.
     if (this.#upgrades.some(({ beganNs, doneNs }) => beganNs <= reportedNs && nextStartNs <= doneNs)) return 'kill'
     // The fault that ended first is used first, so that lasting damage is left for a later exit.

@@ -3,7 +3,7 @@ import type { PortStep } from '../../contracts/ports.ts'
 import type { ErrorKind } from '../../core/crashes/expected.ts'
 import { type FaultPhaseValue, isClientOp, type Op } from '../../core/history/op.ts'
 import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
-import type { Life } from './causes.ts'
+import { type Life, LONG_AGO_NS } from './causes.ts'
 
 /** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
 type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
@@ -26,6 +26,8 @@ export class CrashCauses {
   #spans: Span[] = []
   readonly #settled: Span[] = []
   readonly #inForce = new Map<string, Span>()
+  /** The spans of each node's latest wipe or restore. `startNs` is the node's next start. */
+  readonly #replaced = new Map<string, { readonly spans: Span[]; startNs?: number }>()
   #hangUp: Span | undefined
   #firstServedNs: number | undefined
   #lastNs = 0
@@ -44,7 +46,9 @@ export class CrashCauses {
     if (isCommand || step.port === 'shutdown' || /^(kill|power)/.test(step.do)) add('killed', PROMPTLY_NS)
     if (isCommand) add('io', AFTERMATH_NS)
     // A power loss is not among these, because a file that is missing after it is the server's mistake.
-    if (step.port === 'data' ? step.do !== 'backup' : /^(flip|truncate)$/.test(step.do)) add('io', Infinity)
+    if (/^(flip|truncate)$/.test(step.do)) add('io', Infinity)
+    if (step.port === 'data' && step.do !== 'backup') for (const node of step.nodes) this.#noteReplaced(node, beganNs)
+    if (step.port === 'process' && step.do === 'start') for (const node of step.nodes) this.#noteStart(node, doneNs)
     if (step.port !== 'disk' || !('fault' in step)) return
     if (step.do === 'reset') this.#end(`disk ${step.fault}`, doneNs)
     if (/^(fail|fill)/.test(step.do)) this.#inForce.set(`disk ${step.fault}`, add('io', Infinity))
@@ -59,13 +63,18 @@ export class CrashCauses {
     if (phase !== 'applied') return
     const from = this.#inForce.get(id)?.from ?? timeNs
     this.#inForce.set(id, this.#add({ cause: 'lost-peer', from, to: Infinity }))
-    if (isBeyondPromises) this.#add({ cause: 'damage', nodes, from, to: Infinity })
+    for (const node of isBeyondPromises ? nodes : []) {
+      const span = this.#add({ cause: 'damage', nodes: [node], from, to: Infinity })
+      // A fault that has just replaced the node's data does no lasting damage.
+      const replaced = this.#replaced.get(node)
+      if (replaced?.startNs === undefined) replaced?.spans.push(span)
+    }
   }
 
   noteOp(op: Op): void {
     this.#lastNs = Math.max(this.#lastNs, op.time)
     if (!isClientOp(op)) return
-    if (op.type === 'ok') this.#firstServedNs ??= op.time
+    if (op.type === 'ok') this.#noteServed(op.node ?? '', op.time)
     if (op.type !== 'info') return
     // Ordeal closes a client that got no answer. The error that left it without one came earlier, and is not explained by this.
     if (this.#hangUp === undefined || this.#hangUp.to < op.time)
@@ -84,10 +93,12 @@ export class CrashCauses {
     }
     const onClock = (timeNs: number): number => zeroMs + timeNs / 1e6
     for (const span of this.#spans) this.#settled.push({ ...span, from: onClock(span.from), to: onClock(span.to) })
-    const startedMs = onClock((this.#firstServedNs ?? 0) + STAMP_DELAY_NS)
+    // If no recorded call has succeeded, nothing shows when the start was over, or what other clients did.
+    const startedMs = onClock((this.#firstServedNs ?? this.#lastNs) + STAMP_DELAY_NS)
     this.#settled.push({ cause: 'lost-peer', from: this.#endMs, to: startedMs })
     this.#endMs = onClock(this.#lastNs)
     this.#spans = []
+    this.#replaced.clear()
     this.#hangUp = undefined
     this.#firstServedNs = undefined
     this.#lastNs = 0
@@ -111,6 +122,25 @@ export class CrashCauses {
   isNear(cause: 'damage' | 'exit', node: string, stamp: string): boolean {
     const times = timesOf(stamp)
     return times !== undefined && this.#has(cause, node, ...times)
+  }
+
+  /** A server meets a wiped or older folder when it starts and rejoins, so these spans end as they do for its exits (causes.ts). */
+  #noteReplaced(node: string, from: number): void {
+    for (const span of this.#replaced.get(node)?.spans ?? []) span.to = Math.min(span.to, from)
+    this.#replaced.set(node, { spans: [this.#add({ cause: 'io', nodes: [node], from, to: Infinity })] })
+  }
+
+  #noteStart(node: string, timeNs: number): void {
+    const replaced = this.#replaced.get(node)
+    if (replaced === undefined || replaced.startNs !== undefined) return
+    replaced.startNs = timeNs
+    for (const span of replaced.spans) span.to = timeNs + LONG_AGO_NS
+  }
+
+  #noteServed(node: string, timeNs: number): void {
+    this.#firstServedNs ??= timeNs
+    const { spans = [], startNs = Infinity } = this.#replaced.get(node) ?? {}
+    if (timeNs > startNs + AFTERMATH_NS) for (const span of spans) span.to = Math.min(span.to, timeNs)
   }
 
   #has(wanted: Cause, node: string, fromMs: number, toMs: number): boolean {

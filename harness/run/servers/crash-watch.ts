@@ -28,8 +28,7 @@ export class CrashWatch {
   readonly causes: CrashCauses = new CrashCauses()
   readonly #subject: WatchedServers
   readonly #nodes: readonly string[]
-  #linesRead = new Map<string, number>()
-  #linesReadBefore = new Map<string, number>()
+  readonly #linesRead = new Map<string, number>()
 
   constructor(subject: WatchedServers, nodes: readonly string[]) {
     this.#subject = subject
@@ -51,7 +50,6 @@ export class CrashWatch {
     const tally = new CrashTally()
     const zeroMs = Date.parse(zeroAt ?? '')
     this.causes.settle(zeroMs, exits)
-    this.#linesReadBefore = new Map(this.#linesRead)
     const unread = new Set<string>()
     for (const [index, node] of this.#nodes.entries()) {
       const role = scenario.roles?.[index]
@@ -77,11 +75,6 @@ export class CrashWatch {
       because('missing-evidence', `a crash may be in a log that was not read (${why})`),
     )
     return { crashes, doubts: [...doubtsOf(crashes, failsOnCrash), ...missing] }
-  }
-
-  /** Leaves the lines of the last reading to the next one too, because nobody has judged them. */
-  rewind(): void {
-    this.#linesRead = new Map(this.#linesReadBefore)
   }
 
   #readLog(log: Iterable<StampedLine>, reading: Reading, tally: CrashTally): void {

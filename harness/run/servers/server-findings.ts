@@ -71,7 +71,9 @@ function exitDoubt(exits: readonly Exit[], logs: string | undefined): Doubt {
   const often = exits.length === 1 ? '' : ` ${exits.length} times, first`
   const how = first.ending?.how === undefined ? '' : ` with ${first.ending.how}`
   const ended =
-    first.reportedNs < 0 ? `${how} before the history began` : ` at ${(first.exitNs / 1e9).toFixed(1)} s${how}`
+    first.reportedNs < 0
+      ? `${how} before the history began`
+      : ` ${first.isFoundLate ? 'before' : 'at'} ${(first.exitNs / 1e9).toFixed(1)} s${how}`
   const revived = first.isInside ? ' and was restarted inside its node' : ''
   const sentence = `${first.node} exited${often}${ended}${revived}, and no fault explains that`
   return { ...because('unexpected-exit', sentence, first.wasCutOff ? IF_BY_DESIGN : undefined), ...logOf(first, logs) }

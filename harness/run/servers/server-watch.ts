@@ -66,10 +66,12 @@ export class ServerWatch {
 
   begin(host: Host): void {
     // Among a user's containers, another one may have a restart policy and need this one, so it matters when each is back.
-    const { attached } = this.#subject.scenario
+    const { attached, maxOutageMs } = this.#subject.scenario
     const asksAll = this.#servers.size > 1 && attached !== undefined && attached.servers === undefined
+    // Only a limit on outages needs the exact time of an exit.
+    const canWait = maxOutageMs === undefined
     const watch = (on: 'start' | 'exit', note: (server: Server, event: WatchedEvent, timeNs: number) => void) =>
-      host.watch?.({ on }, (event) => {
+      host.watch?.({ on, canWait }, (event) => {
         const server = this.#servers.get(event.node)
         if (server && this.#exits === undefined) note(server, event, Math.max(0, host.nowNs() - (event.agoNs ?? 0)))
       }) === true

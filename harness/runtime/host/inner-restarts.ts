@@ -8,7 +8,8 @@ import { until } from '../../contracts/until.ts'
 import type { WatchCluster, WatchedEvent } from '../../contracts/watch.ts'
 import { within } from '../../contracts/within.ts'
 
-export type ListeningSocket = { readonly port: number; readonly inode: string }
+/** `host` is the bound address in the kernel's hexadecimal form. */
+export type ListeningSocket = { readonly host: string; readonly port: number; readonly inode: string }
 
 /** `life` changes with each start of the node that its runtime reports by itself. */
 export type NodeProcesses = {
@@ -93,8 +94,9 @@ function isReplaced(before: NodeProcesses, now: NodeProcesses): boolean {
 export function listeningIn(rows: readonly string[], port?: number): readonly ListeningSocket[] {
   return rows
     .map((row) => row.trim().split(/ +/))
-    .flatMap(({ 1: address = '', 3: state, 9: inode = '' }) =>
-      state === '0A' ? { port: Number.parseInt(address.split(':')[1] ?? '', 16), inode } : [],
-    )
+    .flatMap(({ 1: address = '', 3: state, 9: inode = '' }) => {
+      const [host = '', hexPort = ''] = address.split(':')
+      return state === '0A' ? { host, port: Number.parseInt(hexPort, 16), inode } : []
+    })
     .filter((socket) => port === undefined || socket.port === port)
 }

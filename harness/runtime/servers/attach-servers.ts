@@ -3,6 +3,7 @@
  * through commands that the user supplies.
  */
 import { join } from 'node:path'
+import type { AsyncClient } from '../../contracts/client.ts'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
@@ -62,10 +63,15 @@ export async function attachServers(
     nodes: nodes.map(({ name }) => name),
     ports: processes ?? NO_PORTS,
     versions: { servers: nodes.map(({ name, address }) => `${name} ${address}`).join(', ') },
-    open: (name) => withOwnKeys(system.open(nodeNamed(nodes, name), settings, undefined, nodes), run),
+    open: (name) => {
+      const client = system.open(nodeNamed(nodes, name), settings, undefined, nodes)
+      const report = (hasSucceeded: boolean) => processes?.isKilled(name) || states.noteCall(name, hasSucceeded)
+      return withOwnKeys(reportingCalls(client, report), run)
+    },
     ready,
     answers: (name) => askOnce(nodeNamed(nodes, name), (node, ms) => system.ready(node, ms)),
     watch: states.watch,
+    lookForExits: () => Promise.all(nodes.map(({ name }) => processes?.isKilled(name) || states.lookForExit(name))),
     saveLogs: async () => {}, // There is nothing to save, because the commands write directly to the run's log files.
     async stop() {
       stopping.abort()
@@ -80,6 +86,22 @@ export async function attachServers(
     return ON_THIS_MACHINE.test(host) ? portHolders({ name, port, life: () => states.lifeOf(name) }) : []
   })
   return withInnerRestarts(cluster, listeners, stopping.signal)
+}
+
+function reportingCalls(client: AsyncClient, report: (hasSucceeded: boolean) => void): AsyncClient {
+  return {
+    async invoke(request, deadlineMs) {
+      let hasSucceeded = false
+      try {
+        const completion = await client.invoke(request, deadlineMs)
+        hasSucceeded = completion.type === 'ok'
+        return completion
+      } finally {
+        report(hasSucceeded)
+      }
+    },
+    close: () => client.close(),
+  }
 }
 
 const NO_PORTS: AsyncPorts = {
@@ -125,6 +147,10 @@ class Processes implements AsyncPorts {
     return { holds: states.every(([, state]) => state === check.state), detail: Object.fromEntries(states) }
   }
 
+  isKilled(name: string): boolean {
+    return this.#killed.has(name)
+  }
+
   async startKilled(): Promise<void> {
     await Promise.all([...this.#killed.values()].map((start) => start()))
   }
@@ -132,10 +158,12 @@ class Processes implements AsyncPorts {
   async #kill(name: string): Promise<void> {
     if (this.#killed.has(name)) return
     const start = async () => {
+      await this.#states.stateOf(name) // A server may take longer to end than its kill has waited.
       await this.#run('start', name)
       this.#killed.delete(name)
     }
     this.#killed.set(name, undoLater(start, `${name} was killed and is not started again: ${this.#commands.start}`))
+    await this.#states.lookForExit(name)
     await this.#run('kill', name)
     // Wait for the port to close, since a killed process keeps it for a moment and a graceful stop takes longer. If the
     // server stays up, `measure` reports it.

@@ -1,6 +1,7 @@
 /**
  * Finds out whether servers outside containers run, and reports their starts and exits to the triggers of a plan. Only
- * their ports can be observed, so a server starts when its port opens, and exits when its port refuses connections.
+ * their ports can be observed, so a server starts when its port opens, and exits when its port refuses connections. Some servers,
+ * such as MySQL, block a host that opens many connections and says nothing, so an open port is polled only if a watcher cannot wait.
  */
 import type { NodeAddress } from '../../contracts/container-system.ts'
 import { until } from '../../contracts/until.ts'
@@ -11,6 +12,8 @@ import { takesConnections } from '../takes-connections.ts'
 
 const CONNECT_MS = 1_000
 const POLL_MS = 100
+/** Calls that fail for this long are more than a few conflicts. */
+const FAILING_MS = 500
 
 type Change = 'start' | 'exit'
 
@@ -21,29 +24,48 @@ export class ServerStates {
   /** Whether each server last started or exited, and which port probe last confirmed that. A server without an entry is running. */
   readonly #latest = new Map<string, { readonly change: Change; readonly probe: number }>()
   readonly #starts = new Map<string, number>()
+  /** Since when no call to a server has succeeded. It is Infinity once that has led to a look at the port. */
+  readonly #failingMs = new Map<string, number>()
   #probes = 0
+  #pollsOpenPorts = false
 
   constructor(nodes: readonly NodeAddress[], stopped: AbortSignal) {
     this.#nodes = nodes
     this.#stopped = stopped
   }
 
-  readonly watch: WatchCluster = ({ on }, notify) => {
-    if (on !== 'start' && on !== 'exit') return false
-    if (this.#watchers.push({ on, notify }) === 1) for (const { name } of this.#nodes) void this.#poll(name)
+  readonly watch: WatchCluster = (watched, notify) => {
+    if (watched.on !== 'start' && watched.on !== 'exit') return false
+    this.#pollsOpenPorts ||= watched.canWait !== true
+    if (this.#watchers.push({ on: watched.on, notify }) === 1) for (const { name } of this.#nodes) void this.#poll(name)
     return true
   }
 
   /** A server counts as dead if its port accepts no connection. Faults call this too, so a kill between two polls is not missed. */
-  async stateOf(name: string): Promise<'running' | 'dead'> {
+  async stateOf(name: string, exit: Pick<WatchedEvent, 'isFoundLate'> = {}): Promise<'running' | 'dead'> {
     const probe = ++this.#probes
     const failure = await takesConnections(serverAt(nodeNamed(this.#nodes, name).address), CONNECT_MS).then(
       () => undefined,
       (error: NodeJS.ErrnoException) => error,
     )
-    if (failure === undefined) this.#note(name, 'start', probe)
-    else if (failure.code === 'ECONNREFUSED') this.#note(name, 'exit', probe) // A silent server may only be busy.
+    // A silent server may only be busy, so only a refusal shows an exit.
+    if (failure === undefined) this.#note({ node: name }, 'start', probe)
+    else if (failure.code === 'ECONNREFUSED') this.#note({ node: name, ...exit }, 'exit', probe)
     return failure === undefined ? 'running' : 'dead'
+  }
+
+  /** Looks at a server that no kill has hit, so that an exit of its own is not taken for the work of the next kill. */
+  lookForExit(name: string): Promise<unknown> {
+    return this.stateOf(name, { isFoundLate: true })
+  }
+
+  /** Looks at the port once whenever the calls to a server that no kill has hit keep failing, so that an exit gets about its true time. */
+  noteCall(name: string, hasSucceeded: boolean): void {
+    const sinceMs = this.#failingMs.get(name) ?? performance.now()
+    const isDue = !hasSucceeded && performance.now() - sinceMs >= FAILING_MS
+    if (hasSucceeded) this.#failingMs.delete(name)
+    else this.#failingMs.set(name, isDue ? Infinity : sinceMs)
+    if (isDue) void this.lookForExit(name)
   }
 
   /** Counts the times that the server's port has opened again. It is undefined while the port is closed. */
@@ -52,16 +74,19 @@ export class ServerStates {
   }
 
   async #poll(name: string): Promise<void> {
-    const look = async () => void (await this.stateOf(name))
+    const look = async (): Promise<void> => {
+      if (this.#pollsOpenPorts || this.lifeOf(name) === undefined) await this.stateOf(name)
+    }
     await until({ withinMs: Infinity, everyMs: POLL_MS, signal: this.#stopped }, look).catch(() => {}) // The cluster has stopped.
   }
 
-  #note(node: string, change: Change, probe: number): void {
+  #note(event: WatchedEvent, change: Change, probe: number): void {
+    const { node } = event
     const before = this.#latest.get(node) ?? { change: 'start', probe: 0 }
     if (probe < before.probe || this.#stopped.aborted) return
     this.#latest.set(node, { change, probe })
     if (change === before.change) return
     if (change === 'start') this.#starts.set(node, (this.#starts.get(node) ?? 0) + 1)
-    for (const { on, notify } of this.#watchers) if (on === change) notify({ node })
+    for (const { on, notify } of this.#watchers) if (on === change) notify(event)
   }
 }

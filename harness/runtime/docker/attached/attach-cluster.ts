@@ -41,7 +41,7 @@ const EXAMINE_DEADLINE_MS = 10_000
 /** The parts of a system's definition that are needed to call and query a cluster that is already running. */
 export type AttachedSystem = Pick<
   ContainerSystem,
-  'name' | 'clientPort' | 'ready' | 'open' | 'examine' | 'examinesAttached' | 'raftLog'
+  'name' | 'clientPort' | 'ready' | 'open' | 'examine' | 'examinesAttached' | 'raftLog' | 'callsOnlyItsNode'
 > &
   AskedSystem
 

@@ -95,7 +95,8 @@ export async function startProject(
   const { config, leftOut } = withoutObstacles(whole, ({ name }) => !options.containers.includes(name))
   requireSameNodes(config, options)
   // The clients of a shipped system follow no address that a server advertises.
-  if (options.discover === undefined) await refuseOtherCopies(engine.docker, config, calledIn(config, system, options))
+  if (options.discover === undefined && !system.callsOnlyItsNode)
+    await refuseOtherCopies(engine.docker, config, calledIn(config, system, options))
   for (const sentence of leftOut) onWarning(`warning: ${sentence}`)
   const standIn = standInOf(config)
   const disks = await disksFor(system, options, engine.docker)

@@ -10,6 +10,11 @@ import { type ComposeConfig, extensionOf } from './project-config.ts'
 /** A service that the user's own client calls, and the port on which it does. */
 export type CalledService = { readonly service: string; readonly port: number }
 
+/** `localhost` leads to these addresses. Podman leaves a wildcard empty. */
+const OF_LOCALHOST = ['', '0.0.0.0', '::', '127.0.0.1', '::1']
+/** These are the same addresses as the kernel lists them, where 127.0.0.1 may also be mapped into IPv6. */
+const OF_LOCALHOST_IN_HEX = /^(0+|(0{16}FFFF0000)?0100007F|0{24}01000000)$/
+
 /** Throws UsageError COMPOSE_FILE if something on this machine has a port that a called service may advertise. */
 export async function refuseOtherCopies(
   docker: Pick<Docker, 'listContainers'>,
@@ -17,9 +22,13 @@ export async function refuseOtherCopies(
   called: readonly CalledService[],
 ): Promise<void> {
   const [containers, sockets] = await Promise.all([docker.listContainers(), listeningHere()])
-  const ownerOf = (port: number): string | undefined =>
-    containers.find(({ Ports }) => Ports?.some(({ PublicPort }) => PublicPort === port))?.Names[0]?.slice(1) ??
-    (sockets.some((socket) => socket.port === port) ? 'a program on this machine' : undefined)
+  const ownerOf = (port: number): string | undefined => {
+    const publishes = ({ PublicPort, Type, IP = '' }: Docker.Port) =>
+      PublicPort === port && Type === 'tcp' && OF_LOCALHOST.includes(IP)
+    const container = containers.find(({ Ports }) => Ports?.some(publishes))
+    const isHeld = sockets.some((socket) => socket.port === port && OF_LOCALHOST_IN_HEX.test(socket.host))
+    return container?.Names[0]?.slice(1) ?? (isHeld ? 'a program on this machine' : undefined)
+  }
   for (const { service, port: inner } of called) {
     const given = services[service] ?? {}
     if (extensionOf(service, given).advertises === false) continue

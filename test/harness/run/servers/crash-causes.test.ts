@@ -29,11 +29,45 @@ function judged(text, second, actions, crashes, zeroAt = ZERO_AT) {
 }
 
 const failingDisk = (node) => [step(10, 'disk', 'fail-write', [node]), step(60, 'disk', 'reset')]
+const wipe = (node) => [
+  step(10, 'data', 'wipe', [node]),
+  fault('wipe', [node], 10, 11),
+  step(11, 'process', 'start', [node]),
+]
+
+describe('damage to a node', () => {
+  it.each([
+    ['a wipe explains a crash before its node has served for long', 50, [...wipe('n1'), op(30, 'ok')], true],
+    ['a wipe explains no crash once its node has served for long', 50, [...wipe('n1'), op(45, 'ok')], false],
+    ['a wipe explains no crash a minute after the start', 80, wipe('n1'), false],
+    ['a flipped bit explains a crash at any later time', 150, [fault('bit-flip', ['n1'], 10, 11)], true],
+  ])('%s', (_, second, actions, isExplained) =>
+    expect(judged(MISTAKE, second, actions)).toBe(isExplained ? 'beyond-promises' : 'crash'),
+  )
+})
+
+describe("gunicorn's worker", () => {
+  const timeout = '[1] [CRITICAL] WORKER TIMEOUT (pid:30)\n'
+  const killed = (pid) => `[1] [ERROR] Worker (pid:${pid}) was sent SIGKILL! Perhaps out of memory?\n`
+  const aborted =
+    '[30] [ERROR] Error handling request /\nTraceback (most recent call last):\n' +
+    '  File "app.py", line 4, in view\n'.repeat(40) +
+    '  File "gunicorn/workers/base.py", line 203, in handle_abort\n    sys.exit(1)\nSystemExit: 1\n'
+
+  it.each([
+    ['that timed out', timeout + killed(30), 'timeout'],
+    ['that timed out and printed its stack', timeout + aborted + killed(30), 'timeout'],
+    ['that was killed after another had timed out', timeout + killed(31), 'crash,timeout'],
+    ['that was killed without a timeout', killed(30), 'crash'],
+  ])('%s', (_, text, outcome) => expect(judged(text, 20, [])).toBe(outcome))
+})
 
 describe('an error of a file', () => {
   it.each([
     ['without a fault', 20, [], 'crash'],
     ['at the start of the cluster', -1, [], 'crash'],
+    ['soon after a wipe', 20, wipe('n1'), 'io'],
+    ['long after a wipe', 100, wipe('n1'), 'crash'],
     ['after a kill', 20, [step(19, 'process', 'kill', ['n1'])], 'crash'],
     ['after a power loss', 20, [step(19, 'process', 'power', ['n1'])], 'crash'],
     ['on a slow disk', 20, [step(19, 'disk', 'slow', ['n1'])], 'crash'],
@@ -64,8 +98,9 @@ describe('an error of a socket', () => {
     const later = new Date(Date.parse(ZERO_AT) + 300e3).toISOString()
     const inSecondTest = (second) => {
       const crashes = new CrashWatch({ scenario: {} }, ['n1', 'n2'])
-      judged(SOCKET, 0, [], crashes)
-      crashes.rewind()
+      const first = new ServerWatch({ scenario: {} }, ['n1', 'n2'], true, crashes)
+      for (const act of [op(1, 'ok'), op(200, 'ok')]) act(first)
+      first.findings(saveLogs({ n1: '', n2: '' }), undefined, ZERO_AT)
       return judged(SOCKET, second, [], crashes, later)
     }
     expect([20, 250, 350].map(inSecondTest)).toEqual(['crash', 'connection', 'crash'])
@@ -92,8 +127,8 @@ describe('while a peer is missing', () => {
 it.each([
   ['load explains a timeout', inNode('the request timed out'), [], 'timeout'],
   ['a kill on the node explains SIGKILL', KILLED, [step(19, 'inside', 'kill-named', ['n1'])], 'killed'],
-  ['a wipe explains any crash of its node', MISTAKE, [fault('wipe', ['n1'], 10, 11)], 'beyond-promises'],
-  ['a wipe explains no crash of another node', MISTAKE, [fault('wipe', ['n2'], 10, 11)], 'crash'],
+  ['a wipe explains any crash of its node', MISTAKE, wipe('n1'), 'beyond-promises'],
+  ['a wipe explains no crash of another node', MISTAKE, wipe('n2'), 'crash'],
   ['a disk fault explains no programming error', MISTAKE, failingDisk('n1'), 'crash'],
 ])('%s', (_, text, actions, outcome) => expect(judged(text, 20, actions)).toBe(outcome))
 

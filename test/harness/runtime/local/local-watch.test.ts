@@ -63,4 +63,39 @@ describe('a watch of servers outside containers', () => {
     await expect.poll(() => starts, WAIT).toEqual([{ node: 'n1' }])
     expect(cluster.watch({ on: 'log', pattern: /./ }, () => {})).toBe(false)
   })
+
+  it.each([
+    ['the next kill', (cluster) => cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n1'] })],
+    ['the end', (cluster) => cluster.lookForExits()],
+    [
+      'calls that keep failing',
+      (cluster, exits) =>
+        expect
+          .poll(
+            () =>
+              cluster
+                .open('n1')
+                .invoke({ f: 'read' }, 100)
+                .then(() => exits),
+            WAIT,
+          )
+          .toHaveLength(1),
+    ],
+  ])('opens no connection for a watcher that can wait, and finds an exit at %s', async (_, act) => {
+    let connections = 0
+    const server = createServer((socket) => socket.destroy()).on('connection', () => connections++)
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const servers = [`127.0.0.1:${server.address().port}`]
+    const process = { kill: 'true', start: 'true' }
+    const options = { run: 'watch', servers, process, settings: {}, logs: temporaryFolder() }
+    const open = () => ({ invoke: async () => ({ type: 'fail' }) })
+    const cluster = await attachServers({ ready: async () => {}, open }, options)
+    onTestFinished(() => cluster.stop())
+    const exits = watch(cluster, { on: 'exit', canWait: true })
+    await new Promise((resolve) => setTimeout(resolve, 250))
+    await once(server.close(), 'close')
+    expect(connections).toBe(0)
+    await act(cluster, exits)
+    expect(exits).toEqual([{ node: 'n1', isFoundLate: true }])
+  })
 })

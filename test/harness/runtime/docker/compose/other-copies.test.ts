@@ -6,7 +6,9 @@ import { LINUX, needs } from '../../../../support/prerequisites.ts'
 
 /** No socket can have these ports, so what runs on this machine does not matter. */
 const [INNER, PUBLISHED] = [70_001, 70_002]
-const engineWith = (PublicPort) => ({ listContainers: async () => [{ Names: ['/dev-1'], Ports: [{ PublicPort }] }] })
+const engineWith = (PublicPort, IP = '0.0.0.0', Type = 'tcp') => ({
+  listContainers: async () => [{ Names: ['/dev-1'], Ports: [{ PublicPort, IP, Type }] }],
+})
 const refusal = (docker, broker, port = INNER) =>
   refuseOtherCopies(docker, { services: { broker, db: { ports: [{ published: '70003' }] } } }, [
     { service: 'broker', port },
@@ -27,10 +29,20 @@ describe('a compose file with a client of the user', () => {
     expect(await refusal(engineWith(taken), broker)).toMatch(wanted)
   })
 
-  it('is refused if a program of this machine listens on its port', needs(LINUX), async () => {
+  it.each([
+    ['198.18.0.1', 'tcp'],
+    ['0.0.0.0', 'udp'],
+  ])('ignores a container that has its port on %s with %s', async (address, type) => {
+    expect(await refusal(engineWith(INNER, address, type), {})).toBe('none')
+  })
+
+  it.for([
+    ['127.0.0.1', 'a program on this machine'],
+    ['127.0.0.2', 'none'],
+  ])('is checked against a program that has its port on %s', needs(LINUX), async ([address, wanted]) => {
     const server = createServer()
-    await once(server.listen(0, '127.0.0.1'), 'listening')
+    await once(server.listen(0, address), 'listening')
     onTestFinished(() => void server.close())
-    expect(await refusal(engineWith(0), {}, server.address().port)).toContain('a program on this machine')
+    expect(await refusal(engineWith(0), {}, server.address().port)).toContain(wanted)
   })
 })
