@@ -2,10 +2,18 @@
  * Hides the secrets that this process has come across. Every message and text log from outside passes through here before it is shortened,
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
-import { holdsSecret, passwordInLogin, replaceSpelledOut, UNNAMED } from './recognise-secrets.ts'
+import {
+  type Assignment,
+  holdsSecret,
+  isSureName,
+  passwordInLogin,
+  spelledOutIn,
+  UNNAMED,
+} from './recognise-secrets.ts'
 import { unlessThrown } from './unless-thrown.ts'
 
 type Variables = { readonly [name: string]: string | null | undefined }
+type ReplaceSecret = (secret: string, at: number) => string
 
 /** Shorter secrets are not hidden, because they would match ordinary text by chance. */
 export const LENGTH_MIN = 4
@@ -19,6 +27,8 @@ const IN_URL = /(:\/\/[^\s/:@"']*:)(?!\{secret:\w+\}@)[^\s/"',]+@/g
 
 /** This maps each spelling of a secret to its name. The runs of a suite share it, as they share their reports. */
 const names = new Map<string, string>()
+/** These spellings are hidden in case they are secrets, but no plan is refused for them. */
+const suspected = new Set<string>()
 const listeners = new Set<() => void>()
 const identifiers = new Set<string>()
 let patterns: { readonly all: RegExp; readonly distinctive: RegExp } | undefined
@@ -27,7 +37,7 @@ let patterns: { readonly all: RegExp; readonly distinctive: RegExp } | undefined
 export function noteSecrets(variables: Variables, commands: readonly (string | readonly string[])[] = []): void {
   for (const command of commands) {
     const texts = typeof command === 'string' ? [command] : [command.map(quoted).join(' '), ...command]
-    for (const text of texts) replaceSpelledOut(text, noteSpelledOut)
+    for (const found of texts.flatMap(spelledOutIn)) if (holdsSecret(UNNAMED, found.value)) noteFound(found)
   }
   for (const [name, value] of Object.entries(variables)) {
     if (typeof value !== 'string') continue
@@ -38,21 +48,26 @@ export function noteSecrets(variables: Variables, commands: readonly (string | r
   }
 }
 
-function noteSpelledOut(name: string, value: string): string {
-  if (!isSecret(value) && holdsSecret(UNNAMED, value)) noteSecret(name, value)
-  return value
+/** Notes what a command or a file seems to spell out. It is only suspected if its name need not mean a secret. */
+export function noteFound({ name, value }: Assignment): void {
+  const isSure = isSureName(name)
+  if (!isSecret(value) || (isSure && isSuspected(value))) noteSecret(name, value, isSure)
 }
 
 function quoted(word: string): string {
   return word.startsWith('-') ? word.replace(/=(.+)/, "='$1'") : `'${word}'`
 }
 
-export function noteSecret(name: string, value: string): void {
+export function noteSecret(name: string, value: string, isSure = true): void {
   const known = names.size
   const spellings = [value, passwordInBasic(value)].flatMap(spellingsOf)
   // A numbered variable only carries a secret, whose first name says more.
   const named = name.startsWith('ORDEAL_SECRET_') ? spellings.filter((each) => !names.has(each)) : spellings
-  for (const spelling of named) names.set(spelling, name.replace(/\W/g, '_'))
+  for (const spelling of named) {
+    if (isSure) suspected.delete(spelling)
+    else if (!names.has(spelling)) suspected.add(spelling)
+    names.set(spelling, name.replace(/\W/g, '_'))
+  }
   if (names.size === known) return
   patterns = undefined
   for (const listener of listeners) listener()
@@ -107,6 +122,10 @@ export function isSecret(value: string): boolean {
   return names.has(value)
 }
 
+export function isSuspected(value: string): boolean {
+  return suspected.has(value)
+}
+
 /** Hides all known secrets and the passwords of URLs in what a server, a client or a command has printed. */
 export function hideSecrets(text: string): string {
   return withoutUrlPasswords(replaced(text, 'all', placeholder))
@@ -118,7 +137,7 @@ export function hideInOwnText(text: string): string {
 }
 
 /** Replaces the known secrets, except those that could be ordinary words, such as `postgres`. */
-export function replaceDistinctive(text: string, replace: (secret: string) => string): string {
+export function replaceDistinctive(text: string, replace: ReplaceSecret): string {
   return replaced(text, 'distinctive', replace)
 }
 
@@ -138,13 +157,15 @@ function withoutUrlPasswords(text: string): string {
   return text.replace(IN_URL, `$1{secret:${UNNAMED}}@`)
 }
 
-function replaced(text: string, which: 'all' | 'distinctive', replace: (secret: string) => string): string {
+function replaced(text: string, which: 'all' | 'distinctive', replace: ReplaceSecret): string {
   if (names.size === 0) return text
   patterns ??= {
     all: patternOf([...names.keys()]),
     distinctive: patternOf([...names.keys()].filter((secret) => !isOrdinary(secret))),
   }
-  return text.replace(patterns[which], (match) => (names.has(match) ? replace(match) : match))
+  return text.replace(patterns[which], (match, _placeholder, at: number) =>
+    names.has(match) ? replace(match, at) : match,
+  )
 }
 
 function isOrdinary(secret: string): boolean {

@@ -1,5 +1,5 @@
 /** Recognises a secret by the name of its variable, or by its position in a command or a URL. */
-import { SECRET_ARGUMENT } from './secret-arguments.ts'
+import { SECRET_ARGUMENT, SUSPECT_ARGUMENT } from './secret-arguments.ts'
 
 const WORD =
   '(?:password|passwd|passphrase|requirepass|masterauth|(?<![a-z])(?:pass|pw)|_pwd|secret|token|(?:api|access|secret|private)[_-]?key)'
@@ -52,6 +52,13 @@ export function passwordInLogin(name: string, value: string): string | undefined
 
 /** The name of a secret that only its position reveals. */
 export const UNNAMED = 'password'
+/** The name of an argument that only looks like a password. */
+const SUSPECT = 'possible_secret_argument'
+
+/** Returns false for a name that may as well stand for something harmless, such as LOCK_KEY. */
+export function isSureName(name: string): boolean {
+  return SECRET_VARIABLE.test(name) || /authorization$/i.test(name)
+}
 
 export function holdsSecret(name: string, value: string): boolean {
   if (passwordInLogin(name, value) !== undefined) return true
@@ -119,12 +126,25 @@ function replaceInFields(text: string, fields: readonly RegExp[], replace: Repla
 
 /** Replaces every secret that a command or a message reveals by itself, whether by its position or by a name that it is given. */
 export function replaceSpelledOut(text: string, replace: Replace): string {
-  const unlessHidden = (value: string) => (value.includes('{secret:') ? value : replace(UNNAMED, value))
-  return replaceAssigned(text.replace(SECRET_ARGUMENT, unlessHidden).replace(LITERAL, unlessHidden), replace)
+  const named = (name: string) => (value: string) => (value.includes('{secret:') ? value : replace(name, value))
+  const announced = text.replace(SECRET_ARGUMENT, named(UNNAMED)).replace(LITERAL, named(UNNAMED))
+  return replaceAssigned(announced.replace(SUSPECT_ARGUMENT, named(SUSPECT)), replace)
+}
+
+export type Assignment = { readonly name: string; readonly value: string }
+
+/** Returns what `replaceSpelledOut` would replace. */
+export function spelledOutIn(text: string): readonly Assignment[] {
+  const found: Assignment[] = []
+  replaceSpelledOut(text, (name, value) => {
+    found.push({ name, value })
+    return value
+  })
+  return found
 }
 
 export function spellsOut(text: string): boolean {
-  return replaceSpelledOut(text, () => '') !== text
+  return spelledOutIn(text).length > 0
 }
 
 /**

@@ -37,12 +37,14 @@ const SUGGESTING = [
   `(?<=${flag('(?:-u|-U|--user(?:name)?)')}${WORD}${flag('-[pP]')}['"]?)${PASSWORD_LOOK}`,
 ]
 
-const START = [`(?<=(?:${ANNOUNCING.join('|')})['"]?)`, ...SUGGESTING].join('|')
 /** A value ends with its quote, or else with its word. What the shell will expand reveals nothing. */
 const VALUE = `(?<=[\\s:p]')[^']+|(?<=[\\s:p]")(?![$\`])(?:\\\\.|[^"\\\\])+|(?<![\\s:p]['"])(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`
 
 /** Matches the secret in `mysql -pSECRET` or `redis-cli -a SECRET`. Unlike the names of variables, flags differ by their case. */
 export const SECRET_ARGUMENT: RegExp = new RegExp(
-  `(?=\\S)(?:${START})(?:${VALUE})|(?<=(?:^|[\\s'"=])[\\w.-]+:)(?!\\$)[^\\s@'"]+(?=@(?:tcp|unix)\\()`,
+  `(?=\\S)(?<=(?:${ANNOUNCING.join('|')})['"]?)(?:${VALUE})|(?<=(?:^|[\\s'"=])[\\w.-]+:)(?!\\$)[^\\s@'"]+(?=@(?:tcp|unix)\\()`,
   'g',
 )
+
+/** Matches an argument of any program that looks like a password, but may be something else, as in `sysctl -p99-ordeal.conf`. */
+export const SUSPECT_ARGUMENT: RegExp = new RegExp(`(?=\\S)(?:${SUGGESTING.join('|')})(?:${VALUE})`, 'g')

@@ -1,48 +1,80 @@
 /** Recognises the secrets that a file of code or of configuration spells out. */
-import { holdsSecret, looksRandom, replaceSpelledOut, SECRET_VARIABLE, UNNAMED } from './recognise-secrets.ts'
+import { type Assignment, holdsSecret, isSureName, looksRandom, spelledOutIn, UNNAMED } from './recognise-secrets.ts'
 
-type Assignment = { readonly name: string; readonly value: string }
-
-/** Matches a string that is given to a name, as in `const password: string = 'x'` or `"token": "x"`. The third group is its content. */
+/** Matches a string that is given to a name, as in `const password: string = 'x'`, but not in `a ? b : 'x'`. The third group is its content. */
 export const ASSIGNED_STRING: RegExp =
-  /(?<![\w.-])([\w.-]{1,99})['"]?\]?\s{0,9}(?:: string )?(?:[:=]|:=|=>|\?\?|\|\|)\s{0,40}(['"`])((?:\\.|(?!\2)[^\\\n]){1,4096})\2/g
+  /(?<![\w.-]|[^?]\?\s{1,40}['`]?)([\w.-]{1,99})['"]?\]?\s{0,9}(?:: string )?(?:[:=]|:=|=>|\?\?|\|\|)\s{0,40}(['"`])((?:\\.|(?!\2)[^\\\n]){1,4096})\2/g
 
-/** Each of these has the same groups: a line `name = x`, `name: x` or `name x`, an element of XML, and a pair of Erlang. */
+/** Each of these has the same groups: a line `name = x` or `name: x`, an element of XML, and a pair of Erlang. */
 const SETTINGS = [
-  /^[ \t]{0,40}(?:- |export )?([\w.-]{1,99})(?:[ \t]{0,40}[:=][ \t]{0,40}|[ \t]{1,40})(['"]?)(\S{1,4096}?)\2;?[ \t]{0,40}(?:\s#.*)?\r?$/gm,
+  /^[ \t]{0,40}(?:- |export )?([\w.-]{1,99})[ \t]{0,40}[:=][ \t]{0,40}(['"]?)(\S{1,4096}?)\2;?[ \t]{0,40}(?:\s#.*)?\r?$/gm,
   /<([\w.-]{1,99})>()([^<\s]{1,4096})<\//g,
   /\{([\w.]{1,99}), {0,9}(?:<<)?(")([^"\n]{1,4096})"/g,
 ]
 
-/** Matches a reference to another value, a version such as that of the package jsonwebtoken, and a sentence. */
-const NO_CONSTANT = /^[$<[{|>*&!]\W*$|^\$[A-Z_{(]|\$\{|\{\{|\{secret:|^[\^~]?\d+\.\d+|\s\S+\s/
+/** Matches a line `name x` as Redis has them. One that ends in a semicolon is a statement, such as nginx's `proxy_pass app;`. */
+const DIRECTIVE = /^[ \t]{0,40}([\w.-]{1,99})[ \t]{1,40}(['"]?)(\S{1,4096}?)\2(?<!;)[ \t]{0,40}(?:\s#.*)?\r?$/gm
+const SQL = /^[ \t]{0,40}(create|alter) [a-z]/im
+
+/** Matches a reference to another value, a version, a URL, whose password has a rule of its own, and a sentence. */
+const NO_CONSTANT = /^[$<[{|>*&!]\W*$|^\$[A-Z_{(]|\$\{|\{\{|\{secret:|^\{[\w-]+\}$|^\w+:\/\/|^[\^~]?\d+\.\d+|\s\S+\s/
 
 /** A longer line is data and no setting, and would take long to search. */
 const LINE_MAX = 2_000
 
-/** Code has many keys and few secrets, so only a name that clearly means a secret counts, unless the value looks random. */
+/** Tokens are also parts of a protocol or a ring, and `pass` is also a verb, unless the name says more. */
+const EVERYDAY_NAME = /^pass$|(?<!(api|access|auth|bearer|refresh|secret)[_.-]?)token$/i
+/** A value of at least this length is no ordinary word. */
+const OPAQUE_LENGTH = 20
+
+/** Matches a comment or a string of code. A quote that is neither, as in a regular expression, misleads it only up to the end of the line. */
+export const COMMENT_OR_STRING: RegExp =
+  /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`/g
+/** Matches strings that are separated by commas, and so may be the arguments of a command. */
+const STRING_LIST = /(?:(['"])[^'"\n]{0,999}\1,\s{0,40}){1,99}(['"])[^'"\n]{0,999}\2/g
+
 export function secretsInCode(text: string): readonly Assignment[] {
-  return assignedIn(text, ASSIGNED_STRING)
+  const assigned = assignedIn(text, ASSIGNED_STRING)
+  const lists = [...text.matchAll(STRING_LIST)].map(([list]) => list.replaceAll(/(?<=['"]),\s*/g, ' '))
+  const inTexts = [...text.matchAll(COMMENT_OR_STRING)].flatMap(([part]) =>
+    // A comment is prose, in which any word may follow `--password`.
+    part.startsWith('/') ? inLines(part).filter(({ value }) => looksRandom(value)) : inString(part.slice(1, -1)),
+  )
+  return [...assigned.flatMap(secretsOf), ...inTexts, ...lists.flatMap(inLines)]
 }
 
 export function secretsInConfiguration(text: string): readonly Assignment[] {
-  const byPosition: Assignment[] = []
-  for (const line of text.split('\n').filter(({ length }) => length <= LINE_MAX))
-    replaceSpelledOut(line, (name, value) => {
-      if (name === UNNAMED) byPosition.push({ name, value })
-      return value
-    })
-  const byName = [ASSIGNED_STRING, ...SETTINGS].flatMap((pattern) => assignedIn(text, pattern))
-  return [...byPosition.filter(isConstant), ...byName]
+  // In SQL, a name and a word declare a column.
+  const patterns = [ASSIGNED_STRING, ...SETTINGS, ...(SQL.test(text) ? [] : [DIRECTIVE])]
+  return [...inLines(text), ...patterns.flatMap((pattern) => assignedIn(text, pattern)).flatMap(secretsOf)]
 }
 
-function isConstant({ name, value }: Assignment): boolean {
-  return holdsSecret(name, value) && !NO_CONSTANT.test(value)
+/** A string may be the value of the header Authorization, wherever the code names that header. */
+function inString(text: string): readonly Assignment[] {
+  const [, credentials = ''] = /^(?:Bearer|Basic) (\S+)$/.exec(text) ?? []
+  return [...inLines(text), ...secretsOf({ name: 'token', value: credentials })]
+}
+
+/** Applies the rules for commands to each line. */
+function inLines(text: string): readonly Assignment[] {
+  const lines = text.split('\n').filter(({ length }) => length <= LINE_MAX)
+  return lines.flatMap(spelledOutIn).filter(isSecret)
+}
+
+function secretsOf({ name, value }: Assignment): readonly Assignment[] {
+  if (/authorization$/i.test(name)) return inLines(`${name}: ${value}`)
+  if (name.endsWith('_USER')) return inLines(`${name}=${value}`)
+  return [{ name, value }].filter(isSecret)
+}
+
+/** Files have many keys and few secrets, so only a name that clearly means a secret counts, unless the value looks like one too. */
+function isSecret({ name, value }: Assignment): boolean {
+  if (NO_CONSTANT.test(value) || value === name) return false
+  if (!isSureName(name)) return holdsSecret(name, value) && looksRandom(value) && !/^keys?$/i.test(name)
+  const isOpaque = looksRandom(value) || value.length >= OPAQUE_LENGTH
+  return holdsSecret(UNNAMED, value) && (isOpaque || !EVERYDAY_NAME.test(name))
 }
 
 function assignedIn(text: string, pattern: RegExp): readonly Assignment[] {
-  return [...text.matchAll(pattern)]
-    .map(([, name = '', , value = '']) => ({ name, value }))
-    .filter(isConstant)
-    .filter(({ name, value }) => SECRET_VARIABLE.test(name) || (looksRandom(value) && !/^keys?$/i.test(name)))
+  return [...text.matchAll(pattern)].map(([, name = '', , value = '']) => ({ name, value }))
 }

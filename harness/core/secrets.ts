@@ -6,13 +6,24 @@ import { UsageError } from './errors.ts'
 import {
   escaped,
   hideInOwnText,
+  isSuspected,
   LENGTH_MIN,
+  noteFound,
   noteSecret,
   noteSecrets,
   PLACEHOLDER,
   replaceDistinctive,
 } from './hide-secrets.ts'
-import { PRIVATE_NAME, passwordInLogin, replaceSpelledOut, SECRET_VARIABLE, spellsOut } from './recognise-secrets.ts'
+import {
+  isSureName,
+  looksRandom,
+  PRIVATE_NAME,
+  passwordInLogin,
+  replaceSpelledOut,
+  SECRET_VARIABLE,
+  spelledOutIn,
+  spellsOut,
+} from './recognise-secrets.ts'
 
 type Environment = { [name: string]: string | undefined }
 
@@ -46,10 +57,16 @@ export function moveSecrets(command: string, environment: Environment): string {
   )
 }
 
-/** Returns true if a command contains a secret that its position, the environment or a compose file reveals. */
+/**
+ * Returns true if a command surely contains a secret, which its position, the environment or a compose file reveals. A value that
+ * only looks like one is noted, so that logs hide it.
+ */
 export function spellsOutSecret(command: string, environment: Readonly<Environment>): boolean {
   noteSecrets(environment)
-  return spellsOut(command) || replaceDistinctive(command, () => '') !== command
+  const found = spelledOutIn(command)
+  if (found.some(({ name }) => isSureName(name))) return true
+  for (const each of found) if (looksRandom(each.value)) noteFound(each)
+  return replaceDistinctive(command, (secret) => (isSuspected(secret) ? secret : '')) !== command
 }
 
 /** Returns true if a variable's name or value suggests that the value spells out a secret. */

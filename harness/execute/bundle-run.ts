@@ -1,6 +1,8 @@
-import { realpathSync } from 'node:fs'
-import { basename, dirname, resolve } from 'node:path'
+import { readFileSync, realpathSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { attemptReadme, runReadme } from '../../reports/bundle-readme.ts'
+import { UsageError } from '../core/errors.ts'
+import { noteSecretsOfCode, withoutSecretsInCode } from '../plugins/code-secrets.ts'
 import { filesOf, writeBundle } from '../run/store/bundle.ts'
 import { refuseForeignFiles } from '../run/store/own-files.ts'
 import { judgeStored } from './guarantees/stored-attempt.ts'
@@ -11,7 +13,7 @@ const BUNDLE = /^$|\0What this is\n\n {2}Ordeal /
 
 /**
  * Packs the folder of a run and a README into one file, by default beside the folder, and resolves with its path.
- * Throws UsageError NOT_A_RUN for any other folder, and FOREIGN_FILES if the file exists and is no bundle.
+ * Throws UsageError NOT_A_RUN for any other folder, FOREIGN_FILES if the file exists and is no bundle, and SECRET_STORED.
  */
 export async function bundleRun(given: string, out?: string): Promise<string> {
   const stored = openStored(given)
@@ -19,8 +21,22 @@ export async function bundleRun(given: string, out?: string): Promise<string> {
   const target = out === undefined ? `${directory}.tar.gz` : resolve(out)
   refuseForeignFiles(dirname(target), { [basename(target)]: BUNDLE }, 'Give --out another name.')
   const files = filesOf(directory)
+  refuseSecretsInCode(directory, files)
   await writeBundle(directory, files, readmeOf(stored, files), target)
   return target
+}
+
+/** Up to 0.8.0, copies of code kept their secrets. They cannot be hidden now, because hashes cover the copies and reports quote them. */
+function refuseSecretsInCode(directory: string, files: readonly string[]): void {
+  const copies = files
+    .filter((file) => /^(plugins|nemeses)\//.test(file))
+    .map((file) => ({ file, text: readFileSync(join(directory, file), 'utf8') }))
+  for (const { text } of copies) noteSecretsOfCode(text)
+  const revealing = copies.filter(({ text }) => withoutSecretsInCode(text, () => '') !== text).map(({ file }) => file)
+  if (revealing.length > 0)
+    throw new UsageError('SECRET_STORED', `the bundle would reveal a secret in ${revealing.join(', ')}`, {
+      hint: 'Repeat the run, which now leaves secrets out of its copies of code, and pack the new folder. To share this one anyway, use tar.',
+    })
 }
 
 function readmeOf(stored: OpenedRun | OpenedAttempt, files: readonly string[]): string {

@@ -4,19 +4,20 @@
  */
 import { readFileSync } from 'node:fs'
 import { UsageError } from '../core/errors.ts'
-import { escaped, isSecret, noteSecret, replaceDistinctive } from '../core/hide-secrets.ts'
+import { escaped, isSecret, noteFound, noteSecret, replaceDistinctive } from '../core/hide-secrets.ts'
 import { PRIVATE_NAME, replaceSpelledOut } from '../core/recognise-secrets.ts'
 import { numberedPlaceholder } from '../core/secrets.ts'
-import { ASSIGNED_STRING, secretsInCode } from '../core/secrets-in-text.ts'
+import { ASSIGNED_STRING, COMMENT_OR_STRING, secretsInCode } from '../core/secrets-in-text.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
 
 /** Only ordeal writes numbered placeholders. Any other one is the user's, and must reach the plan that has it. */
 const NUMBERED = /\{secret:(ORDEAL_SECRET_\d+)\}/g
+/** Tells code from a YAML plan, in which a secret needs no quotes. */
+const IS_CODE = /^(import|export|const|let|var|module\.exports)\b/m
 
 /** A client of the user may send a password that ordeal sees nowhere but in the code. */
 export function noteSecretsOfCode(text: string): void {
-  // An entry such as `token: 'token'` names a field.
-  for (const { name, value } of secretsInCode(text)) if (value !== name) noteSecret(name, value)
+  for (const found of secretsInCode(text)) noteFound(found)
 }
 
 /** Replaces the known secrets. One that is an ordinary word, such as `postgres`, is replaced only where it stands as a password. */
@@ -25,10 +26,20 @@ export function withoutSecretsInCode(
   replace: (secret: string) => string = (secret) => numberedPlaceholder(secret, process.env),
 ): string {
   const ifKnown = (value: string) => (isSecret(value) ? replace(value) : value)
-  const unassigned = replaceDistinctive(text, replace).replace(ASSIGNED_STRING, (whole, name, quote, value) =>
+  const outsideNames = replaceDistinctive(text, (secret, at) => (isName(text, secret, at) ? secret : replace(secret)))
+  const unassigned = outsideNames.replace(ASSIGNED_STRING, (whole, name, quote, value) =>
     PRIVATE_NAME.test(name) ? whole.slice(0, -value.length - 1) + ifKnown(value) + quote : whole,
   )
   return replaceSpelledOut(unassigned, (_, value) => ifKnown(value))
+}
+
+/** Returns true if a word is a name in the code, which a placeholder would turn into a syntax error. */
+function isName(text: string, word: string, at: number): boolean {
+  if (!/^[a-z_]+$/i.test(word) || !IS_CODE.test(text)) return false
+  const around = [...text.matchAll(COMMENT_OR_STRING)].find(
+    ({ 0: part, index }) => index < at && at < index + part.length,
+  )
+  return around === undefined || /^`.*\$\{[\w.]*$/s.test(text.slice(around.index, at))
 }
 
 export function lacksSecrets(text: string): boolean {
@@ -40,18 +51,30 @@ export function readCopy(file: string, original?: string): string {
   const text = readFileSync(file, 'utf8')
   if (!lacksSecrets(text)) return text
   const originalLines = unlessThrown(() => readFileSync(original ?? '', 'utf8'), '').split('\n')
-  return text
-    .split('\n')
-    .map((line, i) => (lacksSecrets(line) ? restoredLine(line, originalLines[i] ?? '') : line))
+  const lines = text.split('\n')
+  return lines
+    .map((line, i) => (lacksSecrets(line) ? restoredLine(line, secretsOfLine(lines, i, originalLines)) : line))
     .join('\n')
 }
 
-function restoredLine(line: string, original: string): string {
-  const pattern = line.split(NUMBERED).map((part, i) => (i % 2 === 0 ? escaped(part) : '(.+?)'))
-  const [, ...inOriginal] = new RegExp(`^${pattern.join('')}$`).exec(lacksSecrets(original) ? '' : original) ?? []
+/** Finds a line of the copy in the original, wherever it has moved. Lines that differ only in their secrets are paired in order. */
+function secretsOfLine(lines: readonly string[], at: number, originalLines: readonly string[]): string[] {
+  const parts = (lines[at] ?? '').trim().split(NUMBERED)
+  const source = parts.map((part, i) => (i % 2 === 0 ? escaped(part) : '(.+?)')).join('')
+  const pattern = new RegExp(`^\\s*${source}\\s*$`)
+  const alike = (among: readonly string[]) => among.filter((line) => pattern.test(line))
+  const candidates = alike(originalLines)
+  // If such a line was added or removed, the order could give a line the secret of another.
+  if (candidates.length !== alike(lines).length) return []
+  const original = candidates[alike(lines.slice(0, at)).length] ?? ''
+  return lacksSecrets(original) ? [] : (pattern.exec(original)?.slice(1) ?? [])
+}
+
+function restoredLine(line: string, inOriginal: string[]): string {
   return line.replace(NUMBERED, (placeholder, name: string) => {
     const value = inOriginal.shift() ?? process.env[name]
-    if (value !== undefined && !isSecret(value)) noteSecret(name, value)
+    // The value may only have been suspected. If it is surely a secret, the code or the nodes reveal that again.
+    if (value !== undefined && !isSecret(value)) noteSecret(name, value, false)
     return value ?? placeholder
   })
 }
@@ -62,7 +85,11 @@ export function requireSecretsOf(files: readonly { readonly path: string; readon
   if (lacking.length === 0) return
   const names = new Set(lacking.flatMap(({ text }) => [...text.matchAll(NUMBERED)].map(([, name]) => name)))
   const paths = lacking.map(({ path }) => path).join(', ')
-  throw new UsageError('SECRET_MISSING', `secrets were left out of ${paths}, and no original file has them`, {
-    hint: `Set each of these environment variables to the text that its placeholder there replaced: ${[...names].join(', ')}`,
-  })
+  throw new UsageError(
+    'SECRET_MISSING',
+    `secrets were left out of ${paths}, and their lines were not found in an original file`,
+    {
+      hint: `Set each of these environment variables to the text that its placeholder there replaced: ${[...names].join(', ')}`,
+    },
+  )
 }

@@ -16,7 +16,8 @@ import {
 } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join, relative, sep } from 'node:path'
-import { noteSecrets } from '../core/hide-secrets.ts'
+import { isSuspected, noteSecrets } from '../core/hide-secrets.ts'
+import { numberedPlaceholder } from '../core/secrets.ts'
 import { type RunStore, SCENARIO_FILE, SCRIPT_FILE } from '../run/store/store.ts'
 import { withoutSecretsInCode } from './code-secrets.ts'
 import { type Demanding, demandsOf, toExecute, toRunInNode, toStart } from './demands.ts'
@@ -53,7 +54,11 @@ export function keepSigned(
     const copies = keepCode(store, 'nemeses', nemeses)
     keepCode(store, 'plugins', plugins)
     keepCode(store, 'plans', planFiles)
-    if (commands.length > 0) store.writeText(COMMANDS_FILE, withoutSecretsInCode(JSON.stringify(commands)))
+    // The signature is verified against this list, so it must be exact unless the run is refused for a secret in it.
+    const unlessSuspected = (secret: string) =>
+      isSuspected(secret) ? secret : numberedPlaceholder(secret, process.env)
+    if (commands.length > 0)
+      store.writeText(COMMANDS_FILE, withoutSecretsInCode(JSON.stringify(commands), unlessSuspected))
     const { directory } = store
     const demands = [...demandsIn(directory), ...commands.map(toRunInNode)]
     const signature = signatureOf(directory, { files: codeIn(directory), demands })

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Settings } from '../contracts/options.ts'
-import { noteSecret, noteSecrets, replaceDistinctive } from '../core/hide-secrets.ts'
+import { noteFound, noteSecrets, replaceDistinctive } from '../core/hide-secrets.ts'
 import { ROWS } from '../core/option-rows.ts'
-import { holdsSecret, looksRandom, replaceSpelledOut } from '../core/recognise-secrets.ts'
+import { holdsSecret, replaceSpelledOut } from '../core/recognise-secrets.ts'
 import { isPrivateVariable } from '../core/secrets.ts'
 import { secretsInConfiguration } from '../core/secrets-in-text.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
@@ -14,8 +14,6 @@ import type { CellOptions } from './cell-options.ts'
 export type Mask = (options: CellOptions, compose?: string) => CellOptions
 
 const MASKED = /hidden-\d+$/
-/** The tag of an image may look as random as a password. */
-const OF_IMAGE = /tag|version|image|commit|sha/i
 /** These options have free text, which may spell out a secret. */
 const FREE_TEXT = ['from', 'message', ...ROWS.filter(({ trust }) => trust === 'command').map(({ key }) => key)]
 
@@ -54,7 +52,7 @@ export function newMask(folder = '.'): Mask {
       env ?? {},
       texts.flatMap(([, value]) => value).filter((text) => typeof text === 'string'),
     )
-    for (const { name, value } of secretsInConfiguration(project)) noteSecret(name, value)
+    for (const found of secretsInConfiguration(project)) noteFound(found)
     return {
       ...options,
       ...Object.fromEntries(texts.map(([name, value]) => [name, maskOption(name, value)])),
@@ -68,7 +66,7 @@ export function newMask(folder = '.'): Mask {
 }
 
 function isSecretVariable(name: string, value: string, project: string): boolean {
-  if (isPrivateVariable(name, value) || (looksRandom(value) && !OF_IMAGE.test(name))) return true
+  if (isPrivateVariable(name, value)) return true
   // A marker in place of the variable shows whether the compose file uses it as a password.
   const marker = 'marker0of0variable'
   const marked = project.replaceAll(/\$\{(\w+)[^}]*\}|\$(\w+)/g, (whole, braced, bare) =>

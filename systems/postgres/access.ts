@@ -51,7 +51,7 @@ function byWholeTable(): AccessPath {
   return {
     prepare: oncePerBlock(createTables),
     query(statement) {
-      const table = `key_${statement[1]}`
+      const table = `ordeal_key_${statement[1]}`
       const sql = statement[0] === 'r' ? `SELECT val FROM ${table} ORDER BY id` : upsert(table, statement, ON_CONFLICT)
       return { sql, text: textOf }
     },
@@ -86,7 +86,7 @@ function createRows(first: number): string {
 function createTables(first: number): string {
   return `DO $$ BEGIN
     PERFORM pg_advisory_xact_lock(${first});
-    IF EXISTS (SELECT FROM pg_class WHERE relname = 'key_${first}') THEN RETURN; END IF;
-    FOR k IN ${first}..${first + BLOCK - 1} LOOP EXECUTE format('CREATE TABLE key_%s ${COLUMNS}', k); END LOOP;
+    IF EXISTS (SELECT FROM pg_class WHERE relname = 'ordeal_key_${first}') THEN RETURN; END IF;
+    FOR k IN ${first}..${first + BLOCK - 1} LOOP EXECUTE format('CREATE TABLE ordeal_key_%s ${COLUMNS}', k); END LOOP;
   END $$`
 }

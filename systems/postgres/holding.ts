@@ -8,7 +8,10 @@ import type { Perform } from '../sql/client.ts'
  * The release signal is a sequence, because an open transaction sees a sequence change and takes no predicate lock on
  * it.
  */
-export const CREATE_GATE = ['CREATE SEQUENCE IF NOT EXISTS gate', 'CREATE TABLE IF NOT EXISTS filler (n int)']
+export const CREATE_GATE = [
+  'CREATE SEQUENCE IF NOT EXISTS ordeal_gate',
+  'CREATE TABLE IF NOT EXISTS ordeal_filler (n int)',
+]
 
 /** Returns the SQL with which a transaction waits, for a value of the setting `hold`. */
 export function holdSql(hold: string): string | undefined {
@@ -16,7 +19,7 @@ export function holdSql(hold: string): string | undefined {
   // Reading pg_locks delays other sessions that take a predicate lock, which widens races around that step.
   if (hold === 'pg-locks') return 'DO $$ BEGIN FOR i IN 1..5 LOOP PERFORM count(*) FROM pg_locks; END LOOP; END $$'
   if (hold !== 'until-released') return `SELECT pg_sleep_for('${hold}')`
-  return 'DO $$ BEGIN WHILE NOT (SELECT is_called FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP; END $$'
+  return 'DO $$ BEGIN WHILE NOT (SELECT is_called FROM ordeal_gate) LOOP PERFORM pg_sleep(0.05); END LOOP; END $$'
 }
 
 /** Returns the number of transactions that are currently being held open. */
@@ -34,10 +37,10 @@ export const releaseAfter: Perform = async ({ value }, { commit }) => {
       COMMIT;
       SET TRANSACTION ISOLATION LEVEL SERIALIZABLE;
       SET LOCAL synchronous_commit = off;
-      INSERT INTO filler VALUES (i);
+      INSERT INTO ordeal_filler VALUES (i);
     END LOOP;
     COMMIT;
-    PERFORM nextval('gate');
+    PERFORM nextval('ordeal_gate');
   END $$`)
   return value
 }

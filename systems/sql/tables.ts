@@ -5,7 +5,8 @@
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Rows } from './connection.ts'
 
-export const TABLES = ['t0', 't1', 't2']
+/** The prefix keeps a run out of the user's own tables in an attached database. Runs share these tables, but no keys. */
+export const TABLES = ['ordeal_t0', 'ordeal_t1', 'ordeal_t2']
 
 /** The column `val` is wide enough for a workload's longest list, which has 256 elements. */
 export const COLUMNS = '(id bigint PRIMARY KEY, sk bigint NOT NULL, val varchar(1500))'
@@ -20,7 +21,7 @@ export const READ_TABLES: readonly string[] = TABLES.map((table) => `SELECT val 
 export const ON_CONFLICT = 'ON CONFLICT (id) DO UPDATE SET'
 
 export function tableOf(key: number): string {
-  return `t${Math.abs(key) % TABLES.length}`
+  return `ordeal_t${Math.abs(key) % TABLES.length}`
 }
 
 export function select(key: number, column: 'id' | 'sk' = 'id'): string {

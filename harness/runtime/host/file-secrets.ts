@@ -1,7 +1,7 @@
 /** Finds the secrets in the files that a server is given, so that they are hidden wherever it prints them. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { noteSecret } from '../../core/hide-secrets.ts'
+import { noteFound, noteSecret } from '../../core/hide-secrets.ts'
 import { holdsSecret } from '../../core/recognise-secrets.ts'
 import { secretsInCode, secretsInConfiguration } from '../../core/secrets-in-text.ts'
 import { unlessThrown } from '../../core/unless-thrown.ts'
@@ -51,7 +51,7 @@ export function noteNamedFiles(variables: Variables, here: (path: string) => str
 
 export function noteConfiguration(text: string): void {
   const lines = text.split('\n').filter((line) => !/^\s*(#|;|\/\/)/.test(line))
-  for (const { name, value } of secretsInConfiguration(lines.join('\n'))) noteSecret(name, value)
+  for (const found of secretsInConfiguration(lines.join('\n'))) noteFound(found)
   for (const pattern of [PRIVATE_KEY, IN_ACL])
     for (const [value] of text.matchAll(pattern)) noteSecret('password', value)
 }
@@ -61,7 +61,7 @@ function noteFile(file: string, name: string): void {
   if (text === '' || text.includes('\0')) return
   const stem = name.replace(/\.txt$/, '')
   if (/^\S+$/.test(text.trim()) && holdsSecret(stem, text.trim())) noteSecret(stem, text)
-  if (CODE.test(name)) for (const secret of secretsInCode(text)) noteSecret(secret.name, secret.value)
+  if (CODE.test(name)) for (const found of secretsInCode(text)) noteFound(found)
   else noteConfiguration(text)
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -60,6 +60,19 @@ describe('ordeal bundle', () => {
     const { files, readme } = await bundled(folder, `${folder}.tar.gz`)
     expect(files).toContain('script.json')
     expect(readme).toContain('Outcome: HELD')
+  })
+
+  it('refuses a folder whose copy of code has a secret, as those of 0.8.0 may', async () => {
+    const out = temporaryFolder()
+    await ordealHere(['run', '--nemesis', 'none', '--time', '1s', '--seed', '5', '--out', out])
+    const folder = realpathSync(join(out, 'latest'))
+    mkdirSync(join(folder, 'plugins'))
+    writeFileSync(join(folder, 'plugins/login.ts'), "export const password = 'made-up-in-bundle'\n")
+    const { exitCode, stderr } = await ordealHere(['bundle', folder])
+    expect([exitCode, existsSync(`${folder}.tar.gz`)]).toEqual([2, false])
+    expect(stderr).toContain('plugins/login.ts')
+    writeFileSync(join(folder, 'plugins/login.ts'), "export const password = '{secret:ORDEAL_SECRET_1}'\n")
+    expect(await ordealHere(['bundle', folder])).toMatchObject({ exitCode: 0 })
   })
 
   it('refuses a folder that does not hold a run', async () => {

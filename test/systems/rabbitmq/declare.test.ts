@@ -1,6 +1,7 @@
 /** Tests the outcome of the RabbitMQ client's `declare` for each reply of the broker. */
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
+import { ACCESS } from '../../../systems/rabbitmq/access.ts'
 import { openClient } from '../../../systems/rabbitmq/client.ts'
 import { options } from '../../../systems/rabbitmq/options.ts'
 import { type FakeServer, fakeAmqp, type Received, type Script } from './fake-amqp.ts'
@@ -81,4 +82,20 @@ describe('a quorum queue without a delivery limit', () => {
       ['k0', limit],
     ])
   })
+})
+
+it("on a cluster that was already running, pubsub uses only exchanges with the run's prefix", async ({
+  onTestFinished,
+}) => {
+  server = await fakeAmqp(() => false)
+  const client = openClient(server.target, resolveSettings(options, {}))
+  await client.invoke({ f: 'declare', key: 'other', value: null }, DEADLINE_MS)
+  const known = vi.spyOn(ACCESS, 'at').mockReturnValue({ keys: new Set(), cluster: { keyPrefix: 'run-' } } as never)
+  onTestFinished(() => known.mockRestore())
+  await client.invoke({ f: 'subscribe', key: 'k0', value: { exchange: 'topic', pattern: '#' } }, DEADLINE_MS)
+  await client.invoke({ f: 'emit', key: 'k0', value: { event: 1, exchange: 'topic', route: 'a' } }, DEADLINE_MS)
+  await client.close()
+  const calls = ['ExchangeDeclare', 'QueueBind', 'BasicPublish'].flatMap((method) => server.received(method))
+  expect(calls.map(({ fields }) => fields['exchange'])).toEqual(['run-topic', 'run-topic', 'run-topic'])
+  expect(calls[0]?.fields['type']).toBe('topic')
 })

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { accessNamed } from '../../../systems/postgres/access.ts'
+import { CREATE_GATE } from '../../../systems/postgres/holding.ts'
 import { byIndex } from '../../../systems/sql/access.ts'
 import { sqlClient } from '../../../systems/sql/client.ts'
 import { type Rows, ServerError } from '../../../systems/sql/connection.ts'
-import { ON_CONFLICT } from '../../../systems/sql/tables.ts'
+import { CREATE_TABLES, ON_CONFLICT, select } from '../../../systems/sql/tables.ts'
 import { type SqlTxnOptions, transaction } from '../../../systems/sql/transaction.ts'
 
 const REQUEST = {
@@ -72,4 +74,9 @@ describe('a SQL client', () => {
     ])
     expect(sent.slice(1)).toEqual(['BEGIN', 'SELECT', 'WAIT', 'INSERT', 'COMMIT'])
   })
+})
+
+it("every table has ordeal's prefix, so that none of an attached database is taken for it", () => {
+  const statements = [...CREATE_TABLES, ...CREATE_GATE, select(4), accessNamed('whole-table').query(['r', 4, null]).sql]
+  for (const sql of statements) expect(sql).toMatch(/(EXISTS|FROM) ordeal_/)
 })
