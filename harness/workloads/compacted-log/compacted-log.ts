@@ -43,6 +43,8 @@ export const compactedLog: Workload = {
       random: context.random,
       state: { value: 1, oldest: 1 },
       draw: (state, random) => draw(state, random, hasTransactions(context)),
+      // The closing phase gets new keys, because its writes would hide a lost record of an old one.
+      observe: (state, { f }) => (f === 'heal-all' ? { ...state, oldest: state.oldest + KEYS_IN_USE } : state),
     }),
   finalGenerator: finalTables,
   closing: {

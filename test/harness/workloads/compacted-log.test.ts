@@ -27,6 +27,18 @@ const n3KeepsDeletedKeys = reading(({ data }) =>
   tableOf(data, ([, value]) => value === null && data.get('leader') === 'n3'),
 )
 
+it('the closing phase writes only new keys, so it overwrites no lost record', async () => {
+  const ops = [...(await run({})).history.ops()]
+  const healed = ops.findIndex(({ value }) => value?.phase === 'recovery')
+  const keysIn = (some) =>
+    some
+      .filter(({ type, f }) => type === 'invoke' && f !== 'read-table')
+      .flatMap(({ value }) => (value.records ?? [value]).map(([key]) => key))
+  const [before, after] = [keysIn(ops.slice(0, healed)), keysIn(ops.slice(healed))]
+  expect(after.filter((key) => key > 0).length).toBeGreaterThan(10)
+  expect(after.filter((key) => before.includes(key))).toEqual([])
+})
+
 describe('the leader turns of a compacted log', () => {
   it('read every replica', async () => {
     const outcome = await run({})
