@@ -118,7 +118,7 @@ type OfRunAndCellAndGuarantee = {
   readonly reportsStatus?: boolean
   /** `--before`: command to run first, for example to empty the store */
   readonly before?: string
-  /** `--weak-reads`: the store may return stale reads; lost writes and values that nobody wrote still fail */
+  /** `--weak-reads`: reads may be stale, or show an undone write if you report it as info; losses fail */
   readonly weakReads?: boolean
   /** `--fail-on-crash`: a crash in a server's log makes the verdict unknown */
   readonly failOnCrash?: boolean
