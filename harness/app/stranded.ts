@@ -105,9 +105,11 @@ export class StrandedWork {
       const seconds = Math.floor(all.reduce((least, { waitedMs }) => Math.min(least, waitedMs), Infinity) / 1000)
       const cures = [...new Set(all.map(({ cure }) => cure))].join(' or ')
       const fromNs = all[0]?.healedNs ?? 0
+      const cause = name === 'faults' ? 'the faults' : `the step ${name}`
+      const when = fromNs === 0 ? 'before the first fault' : `after ${cause}`
       const doubt = because(
         'stranded-work',
-        `after ${name === 'faults' ? 'the faults' : `the step ${name}`}, ${inputs} had no result for ${seconds} s with no fault in force, ` +
+        `${when}, ${inputs} had no result for ${seconds} s with no fault in force, ` +
           `and got one only after ordeal had ${cures}`,
       )
       return { ...doubt, period: { fromNs, toNs: fromNs + seconds * 1e9 } }

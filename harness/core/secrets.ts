@@ -96,7 +96,7 @@ function moveSecret(value: string, environment: Environment): string {
   return name === undefined ? numberedPlaceholder(value, environment) : `{secret:${name}}`
 }
 
-/** Keeps the value in the first of the variables ORDEAL_SECRET_1, ORDEAL_SECRET_2 and so on that is free or has it already. */
+/** Keeps the value in the first of the variables ORDEAL_SECRET_1 and so on that is free or has it already. */
 export function numberedPlaceholder(value: string, environment: Environment): string {
   let number = 1
   while ((environment[`ORDEAL_SECRET_${number}`] ?? value) !== value) number += 1

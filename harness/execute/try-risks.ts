@@ -81,14 +81,13 @@ export async function tryRisks(
 
 function warnOfOtherWorkloads(risks: readonly Risk[], given: string | undefined, { onMessage }: Observer): void {
   if (given === undefined) return
-  for (const {
-    settings,
-    exposedBy: { workload = given },
-  } of risks)
-    if (workload !== given)
-      onMessage?.(
-        `warning: --workload ${given} does not apply to the risk ${settings.join(', ')}, which needs the workload ${workload}`,
-      )
+  for (const { settings, exposedBy } of risks) {
+    if ((exposedBy.workload ?? given) === given) continue
+    const risk = settings.join(', ')
+    onMessage?.(
+      `warning: --workload ${given} does not apply to the risk ${risk}, which needs the workload ${exposedBy.workload}`,
+    )
+  }
 }
 
 function doubtsAbout(rows: readonly RiskTrial[], whyUnread: string | undefined): RunRecord['results'] {

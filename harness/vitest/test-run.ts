@@ -75,8 +75,8 @@ export async function skipWithoutEngine(system: System, skip: (why: string) => v
 
 /** CI requires an engine by default, because a job that has lost its engine would otherwise pass without having tested anything. */
 function isEngineRequired(): boolean {
-  const { ORDEAL_CONTAINERS: demand, CI = '' } = process.env
-  if (!demand) return !['', '0', 'false'].includes(CI.toLowerCase())
+  const demand = process.env['ORDEAL_CONTAINERS']
+  if (!demand) return !['', '0', 'false'].includes(process.env['CI']?.toLowerCase() ?? '')
   if (!DEMANDS.includes(demand)) throw unknownName('BAD_OPTION', 'value of ORDEAL_CONTAINERS', demand, DEMANDS)
   return demand === 'required'
 }
