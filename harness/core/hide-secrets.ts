@@ -3,9 +3,9 @@
  * escaped or packed, so no report has to know of secrets. Values of operations and binary evidence never do, and so no verdict changes.
  */
 import {
-  type Assignment,
   holdsSecret,
   isSureName,
+  type NamedValue,
   passwordInLogin,
   spelledOutIn,
   UNNAMED,
@@ -49,7 +49,7 @@ export function noteSecrets(variables: Variables, commands: readonly (string | r
 }
 
 /** Notes what a command or a file seems to spell out. It is only suspected if its name need not mean a secret. */
-export function noteFound({ name, value }: Assignment): void {
+export function noteFound({ name, value }: NamedValue): void {
   const isSure = isSureName(name)
   if (!isSecret(value) || (isSure && isSuspected(value))) noteSecret(name, value, isSure)
 }

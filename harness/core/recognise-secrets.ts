@@ -131,11 +131,11 @@ export function replaceSpelledOut(text: string, replace: Replace): string {
   return replaceAssigned(announced.replace(SUSPECT_ARGUMENT, named(SUSPECT)), replace)
 }
 
-export type Assignment = { readonly name: string; readonly value: string }
+export type NamedValue = { readonly name: string; readonly value: string }
 
 /** Returns what `replaceSpelledOut` would replace. */
-export function spelledOutIn(text: string): readonly Assignment[] {
-  const found: Assignment[] = []
+export function spelledOutIn(text: string): readonly NamedValue[] {
+  const found: NamedValue[] = []
   replaceSpelledOut(text, (name, value) => {
     found.push({ name, value })
     return value

@@ -1,5 +1,5 @@
 /** Recognises the secrets that a file of code or of configuration spells out. */
-import { type Assignment, holdsSecret, isSureName, looksRandom, spelledOutIn, UNNAMED } from './recognise-secrets.ts'
+import { holdsSecret, isSureName, looksRandom, type NamedValue, spelledOutIn, UNNAMED } from './recognise-secrets.ts'
 
 /** Matches a string that is given to a name, as in `const password: string = 'x'`, but not in `a ? b : 'x'`. The third group is its content. */
 export const ASSIGNED_STRING: RegExp =
@@ -33,7 +33,7 @@ export const COMMENT_OR_STRING: RegExp =
 /** Matches strings that are separated by commas, and so may be the arguments of a command. */
 const STRING_LIST = /(?:(['"])[^'"\n]{0,999}\1,\s{0,40}){1,99}(['"])[^'"\n]{0,999}\2/g
 
-export function secretsInCode(text: string): readonly Assignment[] {
+export function secretsInCode(text: string): readonly NamedValue[] {
   const assigned = assignedIn(text, ASSIGNED_STRING)
   const lists = [...text.matchAll(STRING_LIST)].map(([list]) => list.replaceAll(/(?<=['"]),\s*/g, ' '))
   const inTexts = [...text.matchAll(COMMENT_OR_STRING)].flatMap(([part]) =>
@@ -43,38 +43,38 @@ export function secretsInCode(text: string): readonly Assignment[] {
   return [...assigned.flatMap(secretsOf), ...inTexts, ...lists.flatMap(inLines)]
 }
 
-export function secretsInConfiguration(text: string): readonly Assignment[] {
+export function secretsInConfiguration(text: string): readonly NamedValue[] {
   // In SQL, a name and a word declare a column.
   const patterns = [ASSIGNED_STRING, ...SETTINGS, ...(SQL.test(text) ? [] : [DIRECTIVE])]
   return [...inLines(text), ...patterns.flatMap((pattern) => assignedIn(text, pattern)).flatMap(secretsOf)]
 }
 
 /** A string may be the value of the header Authorization, wherever the code names that header. */
-function inString(text: string): readonly Assignment[] {
+function inString(text: string): readonly NamedValue[] {
   const [, credentials = ''] = /^(?:Bearer|Basic) (\S+)$/.exec(text) ?? []
   return [...inLines(text), ...secretsOf({ name: 'token', value: credentials })]
 }
 
 /** Applies the rules for commands to each line. */
-function inLines(text: string): readonly Assignment[] {
+function inLines(text: string): readonly NamedValue[] {
   const lines = text.split('\n').filter(({ length }) => length <= LINE_MAX)
   return lines.flatMap(spelledOutIn).filter(isSecret)
 }
 
-function secretsOf({ name, value }: Assignment): readonly Assignment[] {
+function secretsOf({ name, value }: NamedValue): readonly NamedValue[] {
   if (/authorization$/i.test(name)) return inLines(`${name}: ${value}`)
   if (name.endsWith('_USER')) return inLines(`${name}=${value}`)
   return [{ name, value }].filter(isSecret)
 }
 
 /** Files have many keys and few secrets, so only a name that clearly means a secret counts, unless the value looks like one too. */
-function isSecret({ name, value }: Assignment): boolean {
+function isSecret({ name, value }: NamedValue): boolean {
   if (NO_CONSTANT.test(value) || value === name) return false
   if (!isSureName(name)) return holdsSecret(name, value) && looksRandom(value) && !/^keys?$/i.test(name)
   const isOpaque = looksRandom(value) || value.length >= OPAQUE_LENGTH
   return holdsSecret(UNNAMED, value) && (isOpaque || !EVERYDAY_NAME.test(name))
 }
 
-function assignedIn(text: string, pattern: RegExp): readonly Assignment[] {
+function assignedIn(text: string, pattern: RegExp): readonly NamedValue[] {
   return [...text.matchAll(pattern)].map(([, name = '', , value = '']) => ({ name, value }))
 }

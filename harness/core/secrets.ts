@@ -8,7 +8,6 @@ import {
   hideInOwnText,
   isSuspected,
   LENGTH_MIN,
-  noteFound,
   noteSecret,
   noteSecrets,
   PLACEHOLDER,
@@ -57,15 +56,10 @@ export function moveSecrets(command: string, environment: Environment): string {
   )
 }
 
-/**
- * Returns true if a command surely contains a secret, which its position, the environment or a compose file reveals. A value that
- * only looks like one is noted, so that logs hide it.
- */
+/** Returns true if a command contains a secret, which its position and look, the environment or a compose file reveals. */
 export function spellsOutSecret(command: string, environment: Readonly<Environment>): boolean {
   noteSecrets(environment)
-  const found = spelledOutIn(command)
-  if (found.some(({ name }) => isSureName(name))) return true
-  for (const each of found) if (looksRandom(each.value)) noteFound(each)
+  if (spelledOutIn(command).some(({ name, value }) => isSureName(name) || looksRandom(value))) return true
   return replaceDistinctive(command, (secret) => (isSuspected(secret) ? secret : '')) !== command
 }
 

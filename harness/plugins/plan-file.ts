@@ -64,7 +64,7 @@ function refusal(file: string): RefuseFile {
   return (message, line, hint) => planMistake({ file, ...(line !== undefined && { line }) }, message, hint)
 }
 
-/** Throws if a shell command in a plan surely contains a password, because the run's schedule and reports quote each command. */
+/** Throws if a shell command in a plan contains a password, because the run's schedule and reports quote each command. */
 export function requireStorable(command: string): void {
   if (spellsOutSecret(command, process.env))
     throw planMistake(

@@ -32,10 +32,9 @@ it('hides the value in the logs of a repeated run', () => {
   expect(hideSecrets('sk_tulip4')).toBe('{secret:ORDEAL_HIDDEN_1}')
 })
 
-it('refuses a plan for such a value only if it is known as a password', () => {
-  expect(() => requireStorable('STRIPE_KEY=sk_tulip3 charge')).not.toThrow()
-  expect(hideSecrets('sk_tulip3')).toBe('{secret:STRIPE_KEY}')
-  expect(() => requireStorable('SORT_KEY=created_tulip5 reindex')).not.toThrow()
+it('refuses a plan for such a value only if it looks random, or is known as a password', () => {
+  expect(() => requireStorable('STRIPE_KEY=sk_tulip3 charge')).toThrow('seems to contain a password')
+  expect(() => requireStorable('SORT_KEY=created reindex created_tulip5')).not.toThrow()
   noteSecrets({ DB_PASSWORD: 'created_tulip5' })
   expect(() => requireStorable('reindex created_tulip5')).toThrow('seems to contain a password')
 })

@@ -76,11 +76,8 @@ describe('the command of a plan', () => {
     expect(hideSecrets(value)).toBe(value)
   })
 
-  it('may have a value that only looks like a secret, which is then hidden', () => {
-    const command = "curl -H 'Idempotency-Key: 7f3a9c21made' localhost"
-    requireStorable(command)
-    requireStorable(command)
-    expect(hideSecrets('7f3a9c21made')).toBe('{secret:Idempotency_Key}')
+  it('may not have a value that ordeal would hide in a log', () => {
+    expect(() => requireStorable('BILLING_KEY=7f3a9c21made ./charge')).toThrow('seems to contain a password')
   })
 
   it('may repeat what another command gives to a name that need not mean a secret', () => {
