@@ -95,20 +95,21 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
     spy.mockImplementation((ms) => (ms > 3_000_000 && ms <= 3_600_000 ? budget.signal : timeout(ms)))
     onTestFinished(() => spy.mockRestore())
     return () => {
-      budget.abort()
+      budget.abort(new DOMException('The budget was spent.', 'TimeoutError'))
       return Promise.reject(budget.signal.reason)
     }
   }
 
-  it('is reported as not judged, with the command that finds its violation', async () => {
+  it('fails the suite and its merge if it has recorded a violation', async () => {
     write('a.yaml', SKEW)
-    const endBudget = mockBudget()
-    vi.mocked(checkHistory).mockImplementationOnce(endBudget)
+    vi.mocked(checkHistory).mockImplementationOnce(mockBudget())
+    expect([await suite('--budget 1h --first-seed 1'), await merge()]).toEqual([1, 1])
+  })
+
+  it('has no verdict if it has recorded none, and gets the command that checks it', async () => {
+    vi.mocked(checkHistory).mockImplementationOnce(mockBudget())
     await suite('--budget 1h --first-seed 1')
-    await merge()
-    const [note = ''] = result().notes
-    expect(note).toMatch(/seed 1: not judged, .* may have a violation\. .*: ordeal check /)
-    expect(await exitOf(note.replace(/.*: ordeal /, ''))).toBe(1)
+    expect(result().notes).toEqual([expect.stringMatching(/seed 1: no verdict, .*: ordeal check /)])
   })
 
   it('gets the command that repeats it, if it is a directed scenario', async () => {
@@ -121,7 +122,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
       return endBudget()
     })
     await suite('--budget 1h --first-seed 7')
-    expect(result().notes).toEqual([expect.stringMatching(/not judged, .*: ordeal suite .* --only .* --seeds 7 /)])
+    expect(result().notes).toEqual([expect.stringMatching(/no verdict, .*: ordeal suite .* --only .* --seeds 7 /)])
   })
 })
 
