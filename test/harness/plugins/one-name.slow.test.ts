@@ -97,7 +97,7 @@ describe('systems of one name as vitest tests', () => {
       repeat: 2,
     })
   }
-  scenarios('a campaign is valid', { system: sound.object, campaign: true, workload: 'register', out })
+  scenarios('a campaign is valid', { system: sound.object, campaign: true, out })
 
   it('leave pages with their own sentences', () => {
     const pages = globSync(join(out, stale.label, '*/*/report.html'))
