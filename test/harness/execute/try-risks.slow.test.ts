@@ -43,7 +43,8 @@ describe('--nemesis risks', () => {
 
   it('counts the losses in the table', async () => {
     const promises = [risk('bug=ack-on-leader-write', 'bug=none', { nemesis: 'failover' })]
-    const { record } = await tried({ system: { ...store(), promises }, settings: { bug: 'ack-on-leader-write' } })
+    const settings = { bug: 'ack-on-leader-write' }
+    const { record } = await tried({ system: { ...store(), promises }, settings, seed: 4 })
     expect(record.riskTrials.rows[0].detail).toMatch(/\d+ of \d+ acknowledged writes were lost/)
   })
 

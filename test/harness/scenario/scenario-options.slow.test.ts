@@ -44,7 +44,7 @@ describe('the scenario of `ordeal run`', () => {
       },
       nodes: 3,
       workload: 'register',
-      nemeses: [{ family: 'kill' }, { family: 'partition' }],
+      nemeses: [{ family: 'kill' }, { family: 'partition' }, { family: 'kill', target: 'all' }],
       intensity: 'normal',
       concurrency: 12,
       rate: 1_000,
