@@ -53,7 +53,8 @@ export function programsOf(release: string): Files {
 export function fieldsOf(...folders: Files[]): Names {
   const fields = {}
   for (const [path, text] of folders.flatMap(Object.entries)) {
-    const name = path.split('/').at(-1)
+    // The two files are parts of one history, and a phase may move from one to the other.
+    const name = path.split('/').at(-1).replace('closing.jsonl', 'history.jsonl')
     const lines = name.endsWith('.jsonl') ? text.split('\n') : name.endsWith('.json') ? [text] : []
     fields[name] ??= new Set(['the file'])
     for (const line of lines.filter(Boolean)) addFields(JSON.parse(line), '', fields[name])
