@@ -55,7 +55,7 @@ describe('the command that made a stored example', () => {
     'writes and prints every field of the $name',
     async (example) => {
       // A seed belongs to a release, and among so few operations another draw may lack one kind. So runs are also tried with more.
-      const more = { run: [' --rate 15'], suite: [' --time 30s'] }[example.kind] ?? []
+      const more = { run: [' --rate 15'], suite: [' --time 30s', ' --seeds 2..5'] }[example.kind] ?? []
       const outcomes = []
       for (const options of ['', ...more]) outcomes.push(await outcomeOfPinned(example.command + options))
       expect(outcomes.map(({ exitCode }) => exitCode)).toContain(example.exitCode)
