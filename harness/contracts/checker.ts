@@ -237,3 +237,6 @@ export type SampleOperation = {
   /** The delay in milliseconds before the operation begins. The default is 0. */
   readonly afterMs?: number
 }
+
+/** These checkers take the place of linearizability if reads may be stale. */
+export const FOR_WEAK_READS: readonly string[] = ['durable-writes', 'written-values']

@@ -9,14 +9,13 @@ import { CHECKERS, modelNamed } from '../../../checkers/index.ts'
 import { findModel } from '../../../checkers/linearizability/models/index.ts'
 import { splitHistory } from '../../../checkers/linearizability/split-history.ts'
 import { noWriteDoubt, showsWrite } from '../../../checkers/no-writes.ts'
-import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
+import { type Budget, DEFAULT_BUDGET, FOR_WEAK_READS } from '../../contracts/checker.ts'
 import { type History, NEMESIS } from '../../core/history/history.ts'
 import { quoted } from '../../core/replay-command.ts'
 import type { RunRecord } from '../../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
 import { type CheckResult, concluded } from '../../core/verdict.ts'
 import { judge } from '../../run/judge/judge.ts'
-import { FOR_WEAK_READS } from '../../run/judge/run-facts.ts'
 
 export function recordOfHistory(
   path: string,

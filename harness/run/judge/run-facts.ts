@@ -1,5 +1,5 @@
 import { isShipped, knownSystem } from '../../../systems/lookup.ts'
-import type { RunFacts } from '../../contracts/checker.ts'
+import { FOR_WEAK_READS, type RunFacts } from '../../contracts/checker.ts'
 import { declaredBy } from '../../contracts/declared-by.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import type { ReadBack } from '../../core/configuration.ts'
@@ -39,8 +39,6 @@ export function factsOfRun(
 ): RunFacts {
   return factsFrom(declaredBy({ system, workload }, { ...scenario, readBack }), scenario, workload, notRecovered)
 }
-
-export const FOR_WEAK_READS: readonly string[] = ['durable-writes', 'written-values']
 
 /** Returns the workload's checkers, with the weaker ones that `check=durability` asks for. */
 export function chosenCheckers({ checkers }: Workload, { asksOnlyDurability }: RunFacts): readonly string[] {

@@ -3,7 +3,7 @@
  * must be true. The claims read only the raw ops and the trace, and use no code of the checkers or the reports.
  */
 import { headlineOf } from '../../../harness/core/results/anomaly-kinds.ts'
-import { circumstancesOf, judge } from '../../../harness/run/judge/judge.ts'
+import { expectableIn, isExpected } from '../../../harness/core/results/expectation.ts'
 import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { CLIENT_CLAIMS } from './client-claims.ts'
@@ -118,13 +118,8 @@ function disagreements({ record, history }, { headline, what, why = '', lead }) 
       text.replaceAll(/\n {13}/g, ' '),
     ) ?? []
   const named = names?.split(', ') ?? []
-  const meets = (anomaly) =>
-    judge(
-      { ...record.scenario, expect: { verdict: 'invalid', anomaly } },
-      history,
-      record.results,
-      circumstancesOf(record),
-    ).expectationMet
+  // Other damage beside the named anomaly still fails the expectation, but the name itself must be one that it takes.
+  const meets = (anomaly) => isExpected({ verdict: 'invalid', anomaly }, record.verdict, expectableIn(record))
   const lost = record.results.find(({ checker }) => checker === 'acknowledged-writes')?.stats.lost
   const counted = /(\d+) of .* were lost/.exec(headline.replaceAll('\u202f', ''))
   const saysLost = /write was lost|writes were lost|No later answer shows/.test(`${headline} ${what} ${why}`)

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -136,7 +137,9 @@ describe('what commit e811753 released', () => {
     const tally = new Tally({ system: 'raft-kv', settings: {}, firstSeed: 0, marks: [] })
     for (let seed = 0; seed < 6; seed++)
       tally.add(exploreSeed({ system: 'raft-kv', seed, draw: { settings: {}, standard: true } }))
-    expect(tally.record).toMatchObject({ hash: 'd04f6b79f637e2cf', workloads: { register: 6 } })
+    const cases = [0, 1, 2, 3, 4, 5].map((seed) => drawn('raft-kv', seed, { standard: true }))
+    expect(createHash('sha256').update(JSON.stringify(cases)).digest('hex')).toMatch(/^9e8c3549efa0aa17/)
+    expect(tally.record).toMatchObject({ workloads: { register: 6 } })
     const { marks, markedCases } = tally.record
     expect([marks['append refused'] > 6, markedCases['append refused'] <= 6]).toEqual([true, true])
   })
