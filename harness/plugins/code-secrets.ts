@@ -73,7 +73,7 @@ function secretsOfLine(lines: readonly string[], at: number, originalLines: read
 function restoredLine(line: string, inOriginal: string[]): string {
   return line.replace(NUMBERED, (placeholder, name: string) => {
     const value = inOriginal.shift() ?? process.env[name]
-    // The value may only have been suspected. If it is surely a secret, the code or the nodes reveal that again.
+    // The copy does not say how certain this secret was, so it counts as suspected until the code or the nodes confirm it.
     if (value !== undefined && !isSecret(value)) noteSecret(name, value, false)
     return value ?? placeholder
   })

@@ -16,7 +16,7 @@ export class WorkWatch {
   readonly #open = new Map<number, ClientOp>()
   /** The `add` operations by their values, in the order in which they were sent. */
   readonly #inputs = new Map<unknown, WatchedInput>()
-  /** Those that are accepted, and not yet shown. */
+  /** The application has accepted these inputs, but no read has shown their effects yet. */
   readonly #unshown = new Set<WatchedInput>()
   #lastSuccessNs = -1
   /** The number of requests that the application has fully processed. */

@@ -72,7 +72,7 @@ function reasonOf(chain: readonly Thrown[], root: Thrown): string {
   return [...said, ...(isOfSocket(root) ? ['on a socket'] : [])].join(': ')
 }
 
-/** The innermost frame that names either decides. A stream that just ends is mostly a peer's, unless something names a file. */
+/** The innermost frame that names a socket or a file decides. Without one, a bare end of the stream is taken for a closed socket. */
 function isOfSocket({ type, message, frames }: Thrown): boolean {
   if (!OF_ANY_STREAM.test(type)) return false
   const telling = frames.slice(0, STREAM_FRAMES).find((frame) => OF_SOCKET.test(frame) || OF_FILE.test(frame))

@@ -151,7 +151,7 @@ export type PlanStep = {
   readonly everyNs?: number
   /** The name under which later steps find the nodes of this step, and heal its fault. */
   readonly as?: string
-  /** A `wait` of ordeal's own plan goes on until the system has recovered, or its time for that is over. */
+  /** This `wait`, which only ordeal's own plans have, lasts until the system has recovered or the recovery time has passed. */
   readonly awaitsRecovery?: true
   /** The next step does not wait for this one. */
   readonly isBackground?: true

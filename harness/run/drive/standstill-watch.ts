@@ -1,7 +1,7 @@
 /**
  * A recovery counts only if the system achieves it alone, and ordeal's next fault could cure it. So this watch holds back the faults whose
  * times ordeal chooses, while something stands still. Whoever chose the time, it reports what stood still for the whole recovery time, and
- * went on after a later fault. What never goes on is left to the closing phase and the checkers.
+ * resumed after a later fault. What never resumes is left to the closing phase and the checkers.
  *
  *     faults   [pause]                             [kill]
  *     writes   ..xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx.....

@@ -19,7 +19,7 @@ export type AwayPeriod = {
 export type Needs = {
   readonly node: string
   readonly needed: readonly string[]
-  /** The nodes that clients call. Their test of readiness makes a request, whereas that of another may pass long before it serves. */
+  /** Clients call these nodes, so a real request tests their readiness. Any other node may seem ready long before it serves. */
   readonly called: readonly string[]
   /** A service that only publishes or consumes in the background may answer requests without its broker. */
   readonly hasConsumers: boolean

@@ -24,7 +24,7 @@ type Reading = {
 const OF_PATTERN = "Look for the cause in that server's log. If such a line is harmless, list it under `logs.ignore`"
 
 export class CrashWatch {
-  /** The caller reports here what it does to the cluster. */
+  /** The caller records its faults here, so that a crash which one of them explains is excused. */
   readonly causes: CrashCauses = new CrashCauses()
   readonly #subject: WatchedServers
   readonly #nodes: readonly string[]

@@ -11,7 +11,7 @@ import { within } from '../../contracts/within.ts'
 /** `host` is the bound address in the kernel's hexadecimal form. */
 export type ListeningSocket = { readonly host: string; readonly port: number; readonly inode: string }
 
-/** `life` changes with each start of the node that its runtime reports by itself. */
+/** The processes inside one node. `life` changes whenever the whole node starts again, which is no restart inside it. */
 export type NodeProcesses = {
   readonly life: string
   readonly processes: readonly { readonly pid: string; readonly command: string }[]

@@ -142,7 +142,7 @@ it('does not count the waits for a slow recovery towards those three minutes', (
 describe('a simulated run', () => {
   const options = { system: 'raft-kv', nemesis: 'kill,kill:follower', time: '10s', rate: 30, seed: 1 }
 
-  it('goes on until each requested target has been hit, and its plan repeats it', async () => {
+  it('continues until each requested target has been hit, and its plan repeats it', async () => {
     const { record, history, directory } = await run({ ...options, out: temporaryFolder() })
     const late = record.faults.filter(({ phases }) => phases.verified > 10 * S)
     expect([record.verdict, late.map(({ target }) => target)]).toEqual(['valid', ['follower']])
