@@ -1,7 +1,6 @@
 /**
- * Compares the anomalies that a checker found with those of its recheck, an independent second implementation
- * (`Checker.twin`). The recheck of linearizability is a search that may stay undecided, so it has a form of its own: see
- * linearizability/recheck.ts.
+ * Compares the anomalies that a checker found with those of its recheck, an independent second implementation (`Checker.twin`). The recheck of
+ * linearizability is a search that may stay undecided, so it does not fit that interface: see linearizability/recheck.ts.
  */
 
 import type { Checker, RecheckFinding, RunFacts } from '../harness/contracts/checker.ts'
@@ -30,7 +29,7 @@ function isRefuted(checker: Checker, result: CheckResult, history: History, run:
   return checker.twin !== undefined && !result.anomalies.some(finding(checker.twin(history, run, keysOf(result))))
 }
 
-/** Makes a result unknown because its recheck disagrees. The counts of its damage are as doubtful as its anomalies. */
+/** Makes a result unknown because its recheck disagrees. It drops the counts of damage too, since they rest on the same anomalies. */
 export function retracted({ totals: _, damaged: _damaged, lostAtMs: _times, ...result }: CheckResult): CheckResult {
   const [first] = result.anomalies
   const ops = first?.ops.length ? `; ops ${first.ops.join(', ')}` : ''

@@ -34,7 +34,7 @@ export function conclusiveReadsFrom(history: History, { finalReadsMayBeOld, flus
   return !flushesWrites && missesOnlyPendingWrites(history, start) ? Infinity : start
 }
 
-/** Says how long the final reads went on until the op `lastRead`, if that is less than the bound after which silence proves a loss. */
+/** Says why a missing write may still come: the final reads, up to the op `lastRead`, lasted less than `quiet`. Otherwise it returns undefined. */
 export function whyStillAwaited(history: History, lastRead: number, { silenceMs = 0 }: RunFacts): string | undefined {
   const { time } = history.columns
   const waitedMs = Math.max(0, (time[lastRead] ?? 0) - (time[finalPhaseStart(history) ?? 0] ?? 0)) / 1e6

@@ -45,7 +45,7 @@ export function composeWithClosing(
   return unknownIfOnlyStats(results)
 }
 
-/** A result keeps its figures and its witness, unless a turn changes what is known. */
+/** Returns true if the result of a leader's turn should replace the earlier one, because it changes the verdict or adds a kind of anomaly. */
 function saysMore(late: CheckResult, early: CheckResult): boolean {
   if (early.verdict !== 'invalid') return late.verdict !== early.verdict
   const namesIn = ({ anomalies }: CheckResult) => new Set(anomalies.map(({ name }) => name))

@@ -147,7 +147,7 @@ export function comparedWith(expected: Expectation, forms: readonly FormAttempts
   if (expected.verdict === 'valid' && verdict !== 'valid' && forms.every(({ results }) => results.every(passes)))
     return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
   const shown = forms.flatMap((form) => form.shown?.record ?? [])
-  // The shown records may have been searched for hidden anomalies after they were counted.
+  // The search for hidden anomalies runs after `counted` is taken, so the shown records may have further names.
   const more = [
     ...shown.flatMap(kindsOf),
     ...forms.flatMap(({ results }) => results.flatMap(({ deaths = [] }) => deaths)),

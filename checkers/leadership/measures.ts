@@ -42,7 +42,7 @@ export function measures(
   }
 }
 
-/** If the last leader was not asked again, the later answers of other nodes do not show that nobody led. */
+/** Returns the time until which leadership was observed. If nobody asked the last leader again, it may still have led, whatever others answered. */
 function observedUntil(history: History, claims: readonly OkAnswer<Claim>[], tenure: Tenure | undefined): number {
   const endNs = claims.at(-1)?.invokedNs ?? 0
   if (tenure === undefined) return endNs

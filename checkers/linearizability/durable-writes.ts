@@ -1,6 +1,6 @@
 /**
- * Asks only whether an acknowledged write was lost. Reads may lag, or show a write that is later undone, as MongoDB's do by
- * default. So only the final reads count here, and one node that still has the write is enough. `written-values` judges the others.
+ * Asks only whether an acknowledged write was lost. Reads may lag, or show a write that is later undone, as MongoDB's do by default. So only the
+ * final reads count here, and one node that still has the write is enough. The checker `written-values` judges what all reads show.
  */
 
 import type { Checker, SampleOperation } from '../../harness/contracts/checker.ts'
@@ -103,7 +103,7 @@ function lastReadIn(keys: readonly KeyHistory[]): number {
   return keys.reduce((last, each) => Math.max(last, lastOf(each)), 0)
 }
 
-/** Gives an unknown outcome to each write that no read has shown. Such a write may be late, whereas one that was shown has vanished. */
+/** Turns each write that no read has shown into one of unknown outcome, since it may only be late. A write that was shown and then vanished is lost. */
 function onlyShown(historyModel: HistoryModel, keyHistory: KeyHistory): KeyHistory {
   const shown = new Set(keyHistory.operations.flatMap(({ input, output }) => (input.f === 'read' ? output : [])))
   const operations = keyHistory.operations.map((operation) => {

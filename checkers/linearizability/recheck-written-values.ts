@@ -7,7 +7,7 @@ import type { Json } from '../../harness/core/json.ts'
 type Call = {
   readonly key: string | undefined
   readonly begin: number
-  /** The end is infinite unless the call succeeded. */
+  /** The index of the completion, or Infinity unless the call succeeded. */
   readonly end: number
   readonly hasFailed: boolean
   readonly written?: Json

@@ -1,6 +1,6 @@
 /**
- * Checks what must hold even if reads may be stale, or may show a write that is later undone. Together with `durable-writes` it
- * replaces `linearizability` under `--weak-reads`, so that this option excuses nothing but the age of what a read shows.
+ * Checks what must hold even if reads may be stale, or may show a write that is later undone. Together with `durable-writes` it replaces
+ * `linearizability` under `--weak-reads`, so that this option accepts stale reads, but no invented, duplicated or reordered values.
  */
 
 import type { Scalar } from 'porcupine-ts'
@@ -83,7 +83,7 @@ function keyOf(history: History, keyHistory: KeyHistory, effect: Effect): Key {
   return { ...keyHistory, history, effectOf, writers }
 }
 
-/** Returns the first garbage read and the first aborted read. A write that began after a read had ended explains nothing. */
+/** Returns the first garbage read and the first aborted read. A write cannot explain a read that ended before the write began. */
 function unwrittenReads({ key, operations, failedValues, history, effectOf, writers }: Key): readonly NamedAnomaly[] {
   const found = new Map<string, NamedAnomaly>()
   for (const read of operations) {
@@ -104,7 +104,7 @@ function unwrittenReads({ key, operations, failedValues, history, effectOf, writ
   return [...found.values()]
 }
 
-/** Each compare-and-set that replaces a value needs a write of that value for itself. */
+/** Finds a value that compare-and-sets replaced more often than it was written. One of those must have overwritten another's update. */
 function lostUpdate({ key, operations, history, effectOf, writers }: Key): NamedAnomaly | undefined {
   const swaps = operations.filter((operation) => {
     const { writes, observes } = effectOf(operation)
@@ -124,7 +124,7 @@ function lostUpdate({ key, operations, history, effectOf, writers }: Key): Named
   return undefined
 }
 
-/** Only an element with a single append has a known time. */
+/** Finds two elements whose order in a list contradicts the order of their appends. It skips elements that were appended more than once. */
 function misplacedElement({ key, operations, history, writers }: Key): NamedAnomaly | undefined {
   for (const read of operations) {
     if (read.input.f !== 'read' || !Array.isArray(read.output)) continue

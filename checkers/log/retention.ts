@@ -1,4 +1,4 @@
-/** A broker with a retention deletes the beginning of a log, which looks like a loss to a consumer that starts behind it. */
+/** Under a retention limit, a broker deletes the oldest records of a log. A consumer that has not read them yet misses them, but that is no loss. */
 import type { RunFacts } from '../../harness/contracts/checker.ts'
 import { because } from '../../harness/core/doubts/doubt.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -17,7 +17,7 @@ const ABSENCES = [
   'committed-offset-ignored',
 ]
 
-/** Turns the absences that the retention may explain into a doubt. */
+/** Replaces the anomalies about missing records by a doubt, if the retention may have deleted those records. */
 export function withoutExpired(result: CheckResult, history: History, { removals }: RunFacts): CheckResult {
   const { setting, afterMs = Infinity } = removals?.retention ?? {}
   if (result.verdict === 'valid' || (history.columns.time.at(-1) ?? 0) < afterMs * 1e6) return result
@@ -31,13 +31,13 @@ export function withoutExpired(result: CheckResult, history: History, { removals
     'To test for losses, give a retention that outlasts the run',
   )
   const anomalies = result.anomalies.filter((each) => !mayBeExpired(each))
-  // The count of losses includes the expired records.
+  // The count of losses may include expired records, so all of them are counted as unread instead.
   const { lostAtMs: _, damaged: { lost: _lost, ...damaged } = {}, totals, ...rest } = result
   const counts = { ...totals, lost: 0, unread: (totals?.unread ?? 0) + (totals?.lost ?? 0), isLowerBound: true }
   return { ...rest, ...concluded(anomalies, doubt, ...(result.doubts ?? [])), anomalies, damaged, totals: counts }
 }
 
-/** Returns the logs whose first record a final poll has shown. The retention has deleted nothing of them. */
+/** Returns the logs whose first record a final poll has shown. The retention cannot have deleted any of their records. */
 function logsWithBeginning(history: History): ReadonlySet<string | undefined> {
   const logs = new Set<string | undefined>()
   for (let index = finalPhaseStart(history) ?? history.length; index < history.length; index++) {

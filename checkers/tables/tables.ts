@@ -74,7 +74,7 @@ function wrongKeysOf({ sent, reads }: TableHistory, finals: readonly FinalReads[
   return [...wrong, ...differences.filter(({ key }) => !explained.has(key))]
 }
 
-/** Returns true if the key lacks its value, and had an earlier tombstone outside a transaction. A transaction stores no record twice. */
+/** Returns true if the key lacks its value, and had an earlier tombstone outside a transaction. Only such a tombstone can be stored twice. */
 function followsTombstone({ name, key, row, due }: WrongKey, { sent }: TableHistory): boolean {
   if (name !== 'lost-write' || row !== undefined || due === undefined) return false
   return sent.some((each) => each.key === key && each.value === null && each.outcome === 'ok' && !each.isTransactional)

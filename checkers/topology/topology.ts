@@ -43,7 +43,7 @@ export const topologyChecker: Checker = {
   },
 }
 
-/** Judges only the answers from this time on, so that an earlier answer of one node neither proves nor excuses anything. */
+/** Judges only the answers that came at least `fromNs` after the final reads began. An earlier answer may be stale, so it proves nothing. */
 function wrongIn(objects: readonly ObjectHistory[], fromNs: number): readonly Wrong[] {
   return objects.flatMap((object) => {
     const answers = [...object.answers.values()].filter(({ sinceNs }) => sinceNs >= fromNs)

@@ -134,7 +134,7 @@ function judge(history: History, queue: QueueHistory, run: RunFacts): Judged {
   }
 }
 
-/** Says why this many undelivered messages need not be lost. */
+/** Returns a doubt if the `missing` messages are not proved to be lost. */
 function doubtAbout(missing: number, history: History, queue: QueueHistory, run: RunFacts): Doubt | undefined {
   const unsettled =
     missing <= queue.unknownDequeues
@@ -154,7 +154,7 @@ function lossAnomalies(
   { name, sentence }: Kind,
   { silenceMs }: RunFacts,
 ): readonly KnownAnomaly[] {
-  // A dequeue that returns nothing does not show whether the broker holds a message back.
+  // A broker may hold a message back for redelivery, so empty dequeues do not prove that the queue is empty.
   const end =
     silenceMs === undefined ? 'is empty' : `delivered nothing for ${formatDurationMs(silenceMs)} (--set quiet)`
   const proof = reports.at(-1)?.invocation

@@ -27,7 +27,7 @@ const IN_URL = /(:\/\/[^\s/:@"']*:)(?!\{secret:\w+\}@)[^\s/"',]+@/g
 
 /** This maps each spelling of a secret to its name. The runs of a suite share it, as they share their reports. */
 const names = new Map<string, string>()
-/** These spellings are hidden in case they are secrets, but no plan is refused for them. */
+/** These values may or may not be secrets. They are hidden to be safe, but a plan that contains one is not refused. */
 const suspected = new Set<string>()
 const listeners = new Set<() => void>()
 const identifiers = new Set<string>()
@@ -48,7 +48,7 @@ export function noteSecrets(variables: Variables, commands: readonly (string | r
   }
 }
 
-/** Notes what a command or a file seems to spell out. It is only suspected if its name need not mean a secret. */
+/** Notes a value that was found in a command or a file. If its name may also mean something harmless, it counts only as a suspected secret. */
 export function noteFound({ name, value }: NamedValue): void {
   const isSure = isSureName(name)
   if (!isSecret(value) || (isSure && isSuspected(value))) noteSecret(name, value, isSure)
@@ -61,7 +61,7 @@ function quoted(word: string): string {
 export function noteSecret(name: string, value: string, isSure = true): void {
   const known = names.size
   const spellings = [value, passwordInBasic(value)].flatMap(spellingsOf)
-  // A numbered variable only carries a secret, whose first name says more.
+  // ORDEAL_SECRET_1 and the like say nothing about a secret, so a secret that already has a name keeps it.
   const named = name.startsWith('ORDEAL_SECRET_') ? spellings.filter((each) => !names.has(each)) : spellings
   for (const spelling of named) {
     if (isSure) suspected.delete(spelling)

@@ -42,13 +42,13 @@ type Asked = {
   readonly stopOnViolation?: unknown
 }
 
-/** Only a named anomaly fails beside a crash or an exit, so only such an expectation has a use for `known`. */
+/** Returns true for `invalid:NAME`. Only that expectation fails if the run also has a crash or an exit, so only it can be combined with `known`. */
 export function namesAnomaly(expect: Asked['expect']): boolean {
   const expected = typeof expect === 'string' ? expectationOf(expect) : expect
   return expected?.verdict === 'invalid' && expected.anomaly !== undefined
 }
 
-/** Throws UsageError NOT_TOGETHER if `known` comes with an option that ends the search at the first anomaly. */
+/** Throws UsageError NOT_TOGETHER if `known` is combined with an option that could make it hide a second anomaly. */
 export function checkKnown({ known, expect, stopOnViolation }: Asked): void {
   if (known === undefined || (expect === undefined && stopOnViolation !== true)) return
   if (stopOnViolation === true || !namesAnomaly(expect))

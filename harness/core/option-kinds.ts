@@ -85,7 +85,7 @@ export const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
 
 export const SWITCH: Kind<true, boolean> = { form: 'switch', schema: v.literal(true), read: () => true, write: Boolean }
 
-/** A switch that is on unless it is turned off, on the command line by `--no-NAME`. A scenario stores what the user has said. */
+/** A switch that is on unless it is turned off, on the command line by `--no-NAME`. A scenario stores it only if the user gave it. */
 export const ON_BY_DEFAULT: Kind<boolean, boolean> = {
   form: 'switch',
   schema: v.boolean(),

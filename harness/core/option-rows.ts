@@ -33,7 +33,7 @@ export function refuseUnknownKeys(caller: string, given: object, place: Place, o
     if (!valid.includes(key)) throw unknownName('UNKNOWN_OPTION', `option of ${caller}:`, key, valid)
 }
 
-/** Parses one option. A switch that is off as by default and an empty list count as not given. Throws UsageError for a wrong value. */
+/** Parses one option. An empty list counts as not given, and so does `false` for a switch that is off by default. Throws UsageError for a wrong value. */
 export function readOption<Name extends OptionName>(options: TypedOptions, name: Name): Value<Name> | undefined {
   const typed: TypedOptions[OptionName] = options[name]
   const { kind }: OptionRow = OPTIONS[name]

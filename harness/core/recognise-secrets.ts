@@ -50,12 +50,12 @@ export function passwordInLogin(name: string, value: string): string | undefined
   return /(^|[_.-])user$/i.test(name) ? new RegExp(`^${ACCOUNT}(.+)`).exec(value)?.[1] : undefined
 }
 
-/** The name of a secret that only its position reveals. */
+/** The NAME in `{secret:NAME}` for a secret that is recognised by its position, and so has no name of its own. */
 export const UNNAMED = 'password'
-/** The name of an argument that only looks like a password. */
+/** The same for an argument that looks like a password, but may be something else. */
 const SUSPECT = 'possible_secret_argument'
 
-/** Returns false for a name that may as well stand for something harmless, such as LOCK_KEY. */
+/** Returns true if the name clearly means a secret. A name such as LOCK_KEY does not, since its value may be harmless. */
 export function isSureName(name: string): boolean {
   return SECRET_VARIABLE.test(name) || /authorization$/i.test(name)
 }
@@ -124,7 +124,7 @@ function replaceInFields(text: string, fields: readonly RegExp[], replace: Repla
   return fields.reduce((rest, field) => rest.replace(field, replaceField), text)
 }
 
-/** Replaces every secret that a command or a message reveals by itself, whether by its position or by a name that it is given. */
+/** Replaces every secret that can be recognised from the text alone, either by its position or by the name to which it is assigned. */
 export function replaceSpelledOut(text: string, replace: Replace): string {
   const named = (name: string) => (value: string) => (value.includes('{secret:') ? value : replace(name, value))
   const announced = text.replace(SECRET_ARGUMENT, named(UNNAMED)).replace(LITERAL, named(UNNAMED))

@@ -1,6 +1,6 @@
 /** Recognises the credentials that a command gives under a short flag or as a plain argument, where no word such as "password" announces them. */
 
-/** Matches a program's name and those of its arguments that come before the flag. The words of a list of arguments are in quotes. */
+/** Matches a program's name and those of its arguments that come before the flag. Each word may be quoted, as in a list of arguments. */
 const after = (programs: string): string => `(?<![\\w-])(?:${programs})['"]?(?:\\s(?:[^;&|\\n]|\\\\\\n){0,999})?`
 const flag = (name: string): string => `(?<=\\s)['"]?${name}['"]?\\s+(?!['"]?-)`
 const WORD = '\\S+\\s+'
@@ -8,7 +8,7 @@ const WORD = '\\S+\\s+'
 const MYSQL = 'mysql\\w*|mariadb[\\w-]*|mycli'
 const REDIS = '(?:redis|valkey|keydb)-(?:cli|benchmark)'
 
-/** Each of these matches what precedes a password of any look. The same letter is a port or a switch in other programs. */
+/** Each pattern matches the text that is always followed by a password. It names the program, because elsewhere the same flag may be a port. */
 const ANNOUNCING = [
   `${after(`${MYSQL}|sshpass`)}(?<=\\s)['"]?-p`,
   `${after(REDIS)}${flag('(?:-a|AUTH|auth)')}(?!default\\s)`,
@@ -29,7 +29,7 @@ const NO_PASSWORD = `(?:ort)?[\\d.:-]+(?:/(?:tcp|udp))?(?![^\\s'";&|)])|[.~]{0,2
 /** Matches six or more characters with a letter and a digit, but no short word with a number, as in `-print0`. */
 const PASSWORD_LOOK = `(?=['"]?(?!${NO_PASSWORD}|[a-z]{1,5}\\d+(?![^\\s'";&|)]))(?=\\S*\\d)(?=\\S*[A-Za-z])[^\\s'"]{6})`
 
-/** Each of these matches what precedes a password in any program, and looks ahead to tell it from an ordinary argument. */
+/** Each pattern matches a place where any program may take a password. It also looks at the value, to rule out ordinary arguments. */
 const SUGGESTING = [
   `(?<=\\s['"]?-p)${PASSWORD_LOOK}`,
   `(?<=\\s['"]?-p['"])${PASSWORD_LOOK}`,
@@ -37,10 +37,10 @@ const SUGGESTING = [
   `(?<=${flag('(?:-u|-U|--user(?:name)?)')}${WORD}${flag('-[pP]')}['"]?)${PASSWORD_LOOK}`,
 ]
 
-/** A value ends with its quote, or else with its word. What the shell will expand reveals nothing. */
+/** Matches a quoted value or a single word. It skips text that the shell will expand, such as $PASSWORD, which reveals nothing. */
 const VALUE = `(?<=[\\s:p]')[^']+|(?<=[\\s:p]")(?![$\`])(?:\\\\.|[^"\\\\])+|(?<![\\s:p]['"])(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`
 
-/** Matches the secret in `mysql -pSECRET` or `redis-cli -a SECRET`. Unlike the names of variables, flags differ by their case. */
+/** Matches the secret in `mysql -pSECRET` or `redis-cli -a SECRET`. It is case-sensitive, since `-p` and `-P` are different flags. */
 export const SECRET_ARGUMENT: RegExp = new RegExp(
   `(?=\\S)(?<=(?:${ANNOUNCING.join('|')})['"]?)(?:${VALUE})|(?<=(?:^|[\\s'"=])[\\w.-]+:)(?!\\$)[^\\s@'"]+(?=@(?:tcp|unix)\\()`,
   'g',

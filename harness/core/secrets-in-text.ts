@@ -1,33 +1,33 @@
 /** Recognises the secrets that a file of code or of configuration spells out. */
 import { holdsSecret, isSureName, looksRandom, type NamedValue, spelledOutIn, UNNAMED } from './recognise-secrets.ts'
 
-/** Matches a string that is given to a name, as in `const password: string = 'x'`, but not in `a ? b : 'x'`. The third group is its content. */
+/** Matches a string that is assigned to a name, as in `const password: string = 'x'`, but not in `a ? b : 'x'`. The third group is its content. */
 export const ASSIGNED_STRING: RegExp =
   /(?<![\w.-]|[^?]\?\s{1,40}['`]?)([\w.-]{1,99})['"]?\]?\s{0,9}(?:: string )?(?:[:=]|:=|=>|\?\?|\|\|)\s{0,40}(['"`])((?:\\.|(?!\2)[^\\\n]){1,4096})\2/g
 
-/** Each of these has the same groups: a line `name = x` or `name: x`, an element of XML, and a pair of Erlang. */
+/** These match a line `name = x` or `name: x`, an XML element and an Erlang pair. In each, the groups are the name, the quote and the value. */
 const SETTINGS = [
   /^[ \t]{0,40}(?:- |export )?([\w.-]{1,99})[ \t]{0,40}[:=][ \t]{0,40}(['"]?)(\S{1,4096}?)\2;?[ \t]{0,40}(?:\s#.*)?\r?$/gm,
   /<([\w.-]{1,99})>()([^<\s]{1,4096})<\//g,
   /\{([\w.]{1,99}), {0,9}(?:<<)?(")([^"\n]{1,4096})"/g,
 ]
 
-/** Matches a line `name x` as Redis has them. One that ends in a semicolon is a statement, such as nginx's `proxy_pass app;`. */
+/** Matches a line `name x`, as in redis.conf. It skips lines that end in a semicolon, such as nginx's `proxy_pass app;`. */
 const DIRECTIVE = /^[ \t]{0,40}([\w.-]{1,99})[ \t]{1,40}(['"]?)(\S{1,4096}?)\2(?<!;)[ \t]{0,40}(?:\s#.*)?\r?$/gm
 const SQL = /^[ \t]{0,40}(create|alter) [a-z]/im
 
-/** Matches a reference to another value, a version, a URL, whose password has a rule of its own, and a sentence. */
+/** Matches values that are not literal secrets: references to other values, versions, sentences, and URLs, whose passwords another rule finds. */
 const NO_CONSTANT = /^[$<[{|>*&!]\W*$|^\$[A-Z_{(]|\$\{|\{\{|\{secret:|^\{[\w-]+\}$|^\w+:\/\/|^[\^~]?\d+\.\d+|\s\S+\s/
 
-/** A longer line is data and no setting, and would take long to search. */
+/** Longer lines are skipped, because they hold data rather than settings, and would take long to search. */
 const LINE_MAX = 2_000
 
-/** Tokens are also parts of a protocol or a ring, and `pass` is also a verb, unless the name says more. */
+/** These names often mean no secret: a token may belong to a protocol or a hash ring. So their values count only if they look random or are long. */
 const EVERYDAY_NAME = /^pass$|(?<!(api|access|auth|bearer|refresh|secret)[_.-]?)token$/i
 /** A value of at least this length is no ordinary word. */
 const OPAQUE_LENGTH = 20
 
-/** Matches a comment or a string of code. A quote that is neither, as in a regular expression, misleads it only up to the end of the line. */
+/** Matches a comment or a string of code. A stray quote, as in a regular expression, confuses it only until the end of that line. */
 export const COMMENT_OR_STRING: RegExp =
   /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`/g
 /** Matches strings that are separated by commas, and so may be the arguments of a command. */
@@ -49,7 +49,7 @@ export function secretsInConfiguration(text: string): readonly NamedValue[] {
   return [...inLines(text), ...patterns.flatMap((pattern) => assignedIn(text, pattern)).flatMap(secretsOf)]
 }
 
-/** A string may be the value of the header Authorization, wherever the code names that header. */
+/** A string such as 'Bearer x' has a secret even if the code names the header Authorization somewhere else. */
 function inString(text: string): readonly NamedValue[] {
   const [, credentials = ''] = /^(?:Bearer|Basic) (\S+)$/.exec(text) ?? []
   return [...inLines(text), ...secretsOf({ name: 'token', value: credentials })]
@@ -67,7 +67,7 @@ function secretsOf({ name, value }: NamedValue): readonly NamedValue[] {
   return [{ name, value }].filter(isSecret)
 }
 
-/** Files have many keys and few secrets, so only a name that clearly means a secret counts, unless the value looks like one too. */
+/** Most settings with a name such as `key` are harmless. So a value counts only if its name clearly means a secret, or if it also looks random. */
 function isSecret({ name, value }: NamedValue): boolean {
   if (NO_CONSTANT.test(value) || value === name) return false
   if (!isSureName(name)) return holdsSecret(name, value) && looksRandom(value) && !/^keys?$/i.test(name)

@@ -56,7 +56,7 @@ export function moveSecrets(command: string, environment: Environment): string {
   )
 }
 
-/** Returns true if a command contains a secret, which its position and look, the environment or a compose file reveals. */
+/** Returns true if a command contains a secret, whether the command itself marks it as one, or the environment or a compose file does. */
 export function spellsOutSecret(command: string, environment: Readonly<Environment>): boolean {
   noteSecrets(environment)
   if (spelledOutIn(command).some(({ name, value }) => isSureName(name) || looksRandom(value))) return true
@@ -90,7 +90,7 @@ function moveSecret(value: string, environment: Environment): string {
   return name === undefined ? numberedPlaceholder(value, environment) : `{secret:${name}}`
 }
 
-/** Keeps the value in the first of the variables ORDEAL_SECRET_1 and so on that is free or has it already. */
+/** Stores the value in ORDEAL_SECRET_1 or the next free such variable, unless one already has it, and returns that variable's placeholder. */
 export function numberedPlaceholder(value: string, environment: Environment): string {
   let number = 1
   while ((environment[`ORDEAL_SECRET_${number}`] ?? value) !== value) number += 1

@@ -43,7 +43,7 @@ export type ObjectState = {
   readonly contents?: readonly number[]
   /** The answer comes from the owner, whose connection and consumer are still open. */
   readonly isOfOwner?: true
-  /** Says whether the system had to remove the object because its owner is gone. By default, that is so after an acknowledged release. */
+  /** True if the object's owner is gone, so that the system must remove the object. If it is absent, an acknowledged release counts as true. */
   readonly isAbandoned?: boolean
 }
 

@@ -91,7 +91,7 @@ export function namesOf({ name, formerName, earlierNames = [] }: Naming): readon
   return formerName === undefined ? [name] : [name, formerName, ...earlierNames]
 }
 
-/** Returns the fields that name an anomaly. With `newName`, its present name becomes a former one. */
+/** Returns the fields that name an anomaly. With `newName`, the anomaly is renamed, and its current name becomes `formerName`. */
 export function namingOf(anomaly: Naming, newName?: string): Naming {
   const [name = anomaly.name, formerName, ...earlierNames] = [newName ?? [], namesOf(anomaly)].flat()
   return { name, ...(formerName && { formerName }), ...(earlierNames.length > 0 && { earlierNames }) }

@@ -61,7 +61,7 @@ export type Due = {
   readonly scope: Scope
   /** The time at which the step's action should begin. */
   readonly dueNs: number
-  /** If the next step must not wait for a slow injection, this group carries it out. */
+  /** It is set for a step with `background: true`. A slow injection then continues in this group, so that the next step need not wait. */
   readonly background?: TaskGroup | undefined
 }
 

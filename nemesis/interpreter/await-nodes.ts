@@ -42,7 +42,7 @@ export function* awaitNodes(stage: Stage, action: NodeAction, due: Due): Task<re
   return nodes
 }
 
-/** Waits while the next fault could cure something that has not recovered yet. */
+/** Waits until the system has recovered, or until its recovery time is over. The next fault could cure a hang, and so hide it. */
 export function* awaitRecovery({ host, bell, isOver, holdsBack }: Stage): Task {
   while (!isOver() && holdsBack?.(host.nowNs())) yield* bell.until(isOver, host.nowNs() + POLL_NS)
 }

@@ -135,7 +135,7 @@ export class PlanFaults {
     this.injected.push(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
     const applying = this.#apply(fault, steps, order)
-    // An upgrade has a single step, which replaces a container.
+    // An upgrade is slow although `takesTime` does not say so, because its only step replaces a container.
     if (background !== undefined && (takesTime(steps) || family.needs.includes('version'))) background.spawn(applying)
     else yield* applying
     return fault

@@ -288,7 +288,7 @@ export class Interpreter {
       case 'heal':
         return this.#finish(due, yield* heal(stage, action.what, due))
       case 'steps':
-        // The group's own steps count their times from its start, so none of them would notice that it is late.
+        // The steps inside a group are timed from the group's start, so only this check can notice that the whole group began late.
         if ((step.atNs ?? step.everyNs) !== undefined && !stage.isOver())
           stage.log.checkTime(scope.originOf(step), 'the group of steps', stage.host.nowNs(), dueNs)
         return yield* this.#runGroup(action.bodies, due)

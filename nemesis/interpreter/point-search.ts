@@ -105,7 +105,7 @@ export class PointSearch {
   *#try(point: Point, stallNs: number): Task {
     const { host, isOver } = this.#parts.stage
     const stepFailed = `a step of point ${point.number} failed`
-    // This kill could free what the last one has stranded.
+    // The next kill could free work that the previous one left stuck, and so hide that bug.
     yield* awaitRecovery(this.#parts.stage)
     if (isOver()) return this.#giveUp(RUN_ENDED, point)
     Object.assign(point, { outcome: 'not-reached', why: RUN_ENDED })

@@ -7,7 +7,7 @@
  *                                  ^ new leader  ^ all nodes serve again
  *
  * A family that never had a turn would make the run unknown. So waits end early, and later faults come faster, if that is the only way
- * to give every family its first turn. Only the wait for a system that stands still never ends early, because a fault could cure it.
+ * to give every family its first turn. The wait for a system that stands still is never cut short, because the next fault could cure it.
  */
 import type { Context, Generator, GeneratorEvent, GeneratorStep } from '../../harness/contracts/generator.ts'
 import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fault.ts'
@@ -39,7 +39,7 @@ export type AdaptiveRun = {
   leaderSince(timeNs: number): string | undefined
   /** Returns the nodes that this fault of the schedule has hit, or undefined if it is not in force. */
   nodesHit(fault: number): readonly string[] | undefined
-  /** Returns true while the system has not recovered, and still has time for that. */
+  /** Returns true while the next fault must wait, because the system has not recovered and its recovery time is not over. */
   holdsBack(nowNs: number): boolean
   /** A run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
   readonly overtime?:
@@ -173,10 +173,10 @@ class Adaptive implements Generator {
     if (waitNs === undefined) return plannedNs
     const neededNs = (firstTurnsNs - atNs) * (keepsTimes ? 1 : FASTEST)
     const lastChanceNs = neededNs > 0 ? timeNs - neededNs : Number.POSITIVE_INFINITY
-    // Too little of the run is left after a slow recovery, so the spare faults of the overtime take over, at their full length.
+    // If a slow recovery has left too little time for the remaining faults, wait for the overtime, in which they get their full length.
     if (overtime !== undefined && neededNs > 0 && heldNs > timeNs - neededNs * FASTEST && nowNs < timeNs)
       return undefined
-    // A system that has recovered late still gets its rest, and the time to report a leader.
+    // After a late recovery, the wait counts from that recovery, so that the system still gets a quiet period and time to report a leader.
     const latestNs = Math.min(Math.max(plannedNs, recoveredNs === undefined ? 0 : heldNs) + waitNs, lastChanceNs)
     const wantedNs = f === 'apply' ? this.#afterRecovery(planned, gapNs, nowNs) : this.#afterFailover(planned, nowNs)
     if (wantedNs === undefined && nowNs < Math.max(plannedNs, latestNs)) return undefined

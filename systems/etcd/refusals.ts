@@ -6,7 +6,10 @@ import { isBefore } from '../version-order.ts'
 import { upgradeRefusal } from './admin/minor-version.ts'
 import { lackingSetting } from './flags.ts'
 
-/** A compaction discards the history of all keys, a defragmentation rewrites the whole database, and a change has fixed keys under w/. */
+/**
+ * These operations reach beyond the run's own keys. A compaction discards the history of all keys, a defragmentation rewrites the whole database, and
+ * the operation CHANGE writes to fixed keys under w/.
+ */
 const GLOBAL_FUNCTIONS = ['compact', 'start-compaction', 'defragment', CHANGE]
 
 export function refuses(combination: Combination): Refusal | undefined {

@@ -3,7 +3,7 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { RecordRemovals } from '../../harness/core/results/declared.ts'
 import { keysOf } from './topic-settings.ts'
 
-/** A run may write this many bytes to a topic. */
+/** A run may write up to this many bytes to a topic, so a smaller `retention.bytes` may delete records. */
 export const REACHABLE_BYTES = 2 ** 27
 
 /** The first of these settings that has a value counts (KafkaConfig.logRetentionTimeMillis). */

@@ -31,7 +31,7 @@ export async function readTable(session: ProducerSession, target: string, log: s
   }
 }
 
-/** A corrupt record stays in the table, because a later record of its key would otherwise hide it from the checker. */
+/** Applies one record to the table. A corrupt record is never replaced, because a later record of its key would then hide it from the checker. */
 export function applyRecord(
   rows: Map<number, TableRow>,
   offset: number,

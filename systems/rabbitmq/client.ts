@@ -28,7 +28,7 @@ const LEAD_MS = 10
 export function openClient(target: string, settings: Settings, remainder?: Remainder): AsyncClient {
   const connection = new AmqpConnection(target)
   const memory: LogMemory = { made: new Set(), positions: new Map(), emptyPolls: new Map() }
-  // On a cluster that was already running, an exchange of the usual name may be the user's, and feed the user's queues.
+  // On a cluster that was already running, the user may have an exchange of the same name, which would route our events to the user's queues.
   const prefix = () => ACCESS.at(target)?.cluster.keyPrefix ?? ''
 
   async function carryOut(request: ClientRequest, endMs: number): Promise<Completion> {

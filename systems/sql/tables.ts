@@ -21,7 +21,7 @@ export const READ_TABLES: readonly string[] = TABLES.map((table) => `SELECT val 
 export const ON_CONFLICT = 'ON CONFLICT (id) DO UPDATE SET'
 
 export function tableOf(key: number): string {
-  return `ordeal_t${Math.abs(key) % TABLES.length}`
+  return TABLES[Math.abs(key) % TABLES.length] as string
 }
 
 export function select(key: number, column: 'id' | 'sk' = 'id'): string {

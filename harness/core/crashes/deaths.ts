@@ -1,8 +1,8 @@
-/** Reads the lines that report a death by a signal or by lack of memory. A parent often survives such a death, so no exit shows it. */
+/** Reads the lines that report a death by a signal or by lack of memory. If only a child process dies, the node keeps running and ordeal sees no exit. */
 import { fixedWords } from './fixed-words.ts'
 import { anyOf, type CrashReader, findLine, LINES_BEFORE } from './report.ts'
 
-/** These signals have Linux's numbers and descriptions. Others, such as SIGTERM, are how a parent asks its child to end. */
+/** The signals that mean a crash, each with its number and description on Linux. Others, such as SIGTERM, only ask a process to end. */
 const SIGNALS = [
   ['SIGILL', '4', 'Illegal instruction'],
   ['SIGTRAP', '5', 'Trace/breakpoint trap'],
@@ -15,7 +15,7 @@ const SIGNALS = [
 const SIGNAL = `(${SIGNALS.flat().join('|')})\\b`
 const DESCRIPTION = `(${SIGNALS.map(([, , description]) => description).join('|')})`
 
-/** The first form is that of PostgreSQL, Redis, nginx, Apache, MariaDB and most supervisors, and the last that of a shell. */
+/** The first pattern matches the wording of PostgreSQL, Redis, nginx, Apache, MariaDB and most supervisors. The last matches that of a shell. */
 const SAYS_SIGNAL = [
   `(?:(?:was )?(?:terminated|killed|crashed|exited|died) (?:by|on|with|from|due to)|exit|[Gg]ot|[Rr]eceived|[Cc]aught) (?:fatal )?signal:? ${SIGNAL}`,
   `(?:(?:was )?(?:terminated|killed) by|was sent) (?=SIG)${SIGNAL}`,
@@ -23,7 +23,7 @@ const SAYS_SIGNAL = [
   `(?:: line \\d+: +\\d+ ${DESCRIPTION}(?: |$)|^${DESCRIPTION}(?: \\(core dumped\\))?$)`,
 ]
 const DEATH = new RegExp(SAYS_SIGNAL.join('|'))
-/** Some servers print the reason for their death, and then end themselves by a signal. */
+/** Some servers print why they must stop, and then raise a signal. That reason is the crash, so the signal must not count as a second one. */
 const GAVE_REASON = /Guru Meditation: |ASSERTION FAILED|Assertion |TRAP: |terminate called |"s":"F"/
 const SUBJECT_LENGTH = 200
 
@@ -36,20 +36,20 @@ export const signal: CrashReader = {
     const [error] = SIGNALS.find((spellings) => found?.some((group) => spellings.includes(group))) ?? []
     if (found === null || error === undefined) return undefined
     if (/SIG(ABRT|SEGV)/.test(error) && findLine(lines, GAVE_REASON, -1, -LINES_BEFORE)) return undefined
-    // No stack is printed, so the words before the verb must say what has died.
+    // There is no stack, so the crash is named after the words before the match, which say what has died, such as "server process".
     const before = line.slice(0, found.index).slice(-SUBJECT_LENGTH)
     const subject = before.replaceAll(/\([^()]*\)|\S*\d\S*/g, '').match(/[a-z][\w .-]*(?=\W*$)/i)?.[0]
     return { error, frames: subject === undefined ? [] : [fixedWords(subject)], reason: error, from: 0, to: 0 }
   },
 }
 
-/** A stack may follow this critical line of gunicorn, and is not the better report here. */
+/** Reads gunicorn's line about a worker that timed out. `fatalLine` would skip that line whenever a stack follows it. */
 export const workerTimeout: CrashReader = {
   opening: /WORKER TIMEOUT \(pid:/,
   read: () => ({ error: 'worker timeout', frames: [], reason: 'worker timeout', from: 0, to: 0 }),
 }
 
-/** These lines are those of Erlang, of the JVM outside its heap, of V8, of Rust and of the kernel. */
+/** The patterns match, in order, the messages of Erlang, the JVM (for native memory), V8, Rust and the kernel. */
 export const outOfMemory: CrashReader = {
   opening: anyOf(
     /_alloc: Cannot (?:re)?allocate \d+ bytes/,

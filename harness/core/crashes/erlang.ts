@@ -6,10 +6,10 @@ import { anyOf, type CrashReader, type CrashReport, findLine, LINES_BEFORE, type
 const FULL = /\bcrasher:|CRASH REPORT Process /
 const SUMMARY = /\*\* Reason for termination ==?|(?:Generic server|State machine) .{1,200}? terminating\. Reason:/
 const WITHOUT_SUPERVISOR = /Error in process <.*with exit value:|init terminating in do_boot"?,|escript: (?=exception)/
-/** A manager of events survives its handler, so no full report follows. */
+/** A gen_event process survives the crash of one of its handlers, so no crash report follows these lines. */
 const HANDLER = /\*\* Reason ==|Generic event handler .{1,200}? crashed\. .*?\. Reason:/
 const FAILED_BOOT = /Runtime terminating during boot \(/
-/** If an application has failed to start, its own report has the reason, and the end of the runtime is no further crash. */
+/** If an application fails to start, its own report gives the reason. The runtime then terminates, which must not count as a second crash. */
 const FAILED_APPLICATION = /BOOT FAILED|Kernel pid terminated|[Aa]pplication:? \S+ exited|during boot \(terminating\)/
 const FAILED_START = /Exception during startup:/
 const OPENING = anyOf(FULL, SUMMARY, WITHOUT_SUPERVISOR, HANDLER, FAILED_BOOT, FAILED_START)
@@ -38,7 +38,7 @@ const SENTENCES: { readonly [sentence: string]: string } = {
   'a system limit': 'system_limit',
 }
 const MISTAKES = /^(function_clause|if_clause|undef|bad(arith|key|map|fun|arity|record))$/
-/** By OTP's convention, a process that ends with one of these was meant to end, as when its client has left. */
+/** By OTP's convention, these exit reasons mean that a process ended on purpose, for example because its client had left. */
 const ORDERLY = /^(normal|shutdown)$/
 /** These atoms wrap an error without saying what it is. */
 const WRAPPERS = /^(error|exit|throw|exception|'EXIT'|badrpc|nocatch|aborted)$/

@@ -1,4 +1,4 @@
-/** Sorts the errors that a fault can cause into kinds. Whether such a fault came is for the caller to decide. */
+/** Classifies the errors that a fault can cause. The caller decides whether a fault of that kind was in fact injected. */
 
 import { anyOf } from './report.ts'
 
@@ -9,7 +9,7 @@ export type ErrorKind = 'io' | 'connection' | 'timeout' | 'shutdown' | 'killed'
 /** The first match decides. A word counts only in these phrases, so that "invalid election timeout" and "send on closed channel" remain crashes. */
 const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
   ['killed', [/^sigkill$/]],
-  // A socket of Unix has a file's name, and is missing while its server is.
+  // A Unix socket is a file that is missing while its server is down. So these errors mean a lost connection, and not a disk error.
   ['connection', [/connect e(noent|acces)\b|dial unix /]],
   [
     'io',
@@ -61,7 +61,7 @@ const PHRASES: readonly (readonly [ErrorKind, readonly RegExp[]])[] = [
 
 const PATTERNS = PHRASES.map(([kind, all]) => [kind, new RegExp(anyOf(...all), 'i')] as const)
 
-/** Returns undefined if no fault explains such a reason. */
+/** Returns the kind of error that a crash's reason describes, or undefined if no fault can cause such an error. */
 export function expectedKind(reason: string): ErrorKind | undefined {
   return PATTERNS.find(([, pattern]) => pattern.test(reason))?.[0]
 }

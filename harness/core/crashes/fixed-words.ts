@@ -1,6 +1,6 @@
 /**
- * Reduces a message to the words that are the same each time. The names of crashes are made of these words, and users list those names.
- * So this function is frozen, and shares nothing with the heuristic of `log-points`, which may be tuned.
+ * Reduces an error message to the words that are the same in every occurrence. Crashes are named after these words, and users list those names under
+ * `known`. So the result must never change, and this file shares no code with the similar heuristic of `log-points`, which may be tuned.
  */
 
 const LIMITS = { length: 1_000, words: 10, pieces: 3 }

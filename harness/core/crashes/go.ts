@@ -47,7 +47,7 @@ export const go: CrashReader = {
   },
 }
 
-/** The calls above the last panic are those of its handlers. */
+/** Names a panic after its message and stack. The frames above the last `panic` call belong to deferred handlers, so they are left out. */
 export function goPanic(message: string, calls: readonly string[]): Pick<CrashReport, 'error' | 'frames' | 'reason'> {
   const kind = /runtime error: (.*)/.exec(message)?.[1] ?? (message.split(': ')[0] as string)
   return {
@@ -57,7 +57,7 @@ export function goPanic(message: string, calls: readonly string[]): Pick<CrashRe
   }
 }
 
-/** Returns the functions of a stack that the runtime has printed with their arguments, or zap without them. */
+/** Returns the function names in a stack trace. Go's runtime prints them with their arguments, and the logger zap prints them without. */
 export function goCalls(stack: string): readonly string[] {
   const calls = stack.split('\n').flatMap((line) => CALL.exec(line)?.[1] ?? /^\S+$/.exec(line)?.[0] ?? [])
   return calls.map((call) => (call === 'runtime.gopanic' ? 'panic' : call))

@@ -22,7 +22,7 @@ const MISTAKES = anyOf(
 )
 /** These mostly mean a programming error, but their message may name a lost connection or a shutdown. */
 const LIKELY_MISTAKES = /^java\.lang\.((Runtime|Illegal\w+|UnsupportedOperation|NumberFormat)Exception|InternalError)$/
-/** These classes do not say whether a file or a socket has failed, so the top frames must. */
+/** These exceptions can come from a file or from a socket, so the top frames of the stack decide which it was. */
 const OF_ANY_STREAM = /^java\.io\.(IO|EOF)Exception$/
 const STREAM_FRAMES = 8
 const OF_SOCKET = /socket|\.net\.|network|netty|cnxn|connection|http|rpc/i
@@ -72,7 +72,7 @@ function reasonOf(chain: readonly Thrown[], root: Thrown): string {
   return [...said, ...(isOfSocket(root) ? ['on a socket'] : [])].join(': ')
 }
 
-/** The innermost frame that names a socket or a file decides. Without one, a bare end of the stream is taken for a closed socket. */
+/** The innermost frame that names a socket or a file decides. Without one, an EOFException with no message counts as a closed socket. */
 function isOfSocket({ type, message, frames }: Thrown): boolean {
   if (!OF_ANY_STREAM.test(type)) return false
   const telling = frames.slice(0, STREAM_FRAMES).find((frame) => OF_SOCKET.test(frame) || OF_FILE.test(frame))

@@ -101,7 +101,7 @@ export const abort: CrashReader = {
   },
 }
 
-/** Redis and Valkey end with this line where they have no test to assert. */
+/** Reads the line that Redis and Valkey print when they panic for a reason other than a failed assertion. */
 export const redisPanic: CrashReader = {
   opening: /Guru Meditation: /,
   read(lines) {

@@ -7,7 +7,7 @@ import { type CrashReader, fileName, findLine, LINES_BEFORE, type Lines, linesWh
 /** A word such as `new` may stand before the function. */
 const FRAME = /^\s+at (?:[a-z]+ (?!\())?(?:(.+?) \(([^()]*)\)|(\S+:\d+:\d+))(?: \{|,)?$/
 const ERROR = /(?:^|\s)((?:[A-Z]\w*)?(?:Error|Exception))(?: \[(\w+)\])?(?:: (.*)|$)/
-/** A class of errors may have any name. `console.trace` prints a stack under the name Trace. */
+/** Matches an error class of any name, except `Trace`, under which `console.trace` prints a stack that is no error. */
 const OWN_CLASS = /(?:^|\s)(?!Trace\b)([A-Z][a-z]\w*)(?: \[(\w+)\])?(?:: (.*)|$)/
 const SCRIPT = /\.[cm]?[jt]sx?:\d|node:|\[eval\]/
 /** Node prints the properties of an error below its stack, and among them its cause. */
@@ -44,7 +44,10 @@ export const node: CrashReader = {
   },
 }
 
-/** Finds the error above the first frame. Its message may have several lines, if the name of its class shows where it begins. */
+/**
+ * Finds the line above the stack on which the error begins. A class whose name does not end in Error or Exception is recognised only on the line
+ * directly above, because it could not be told from the text of a longer message.
+ */
 function headOf(lines: Lines): { readonly from: number; readonly said: RegExpExecArray | null } {
   const from = findLine(lines, new RegExp(`${ERROR.source}|^\\s+at `), -1, -LINES_BEFORE) ?? -1
   const said = ERROR.exec(lines(from) ?? '')

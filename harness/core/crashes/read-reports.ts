@@ -88,7 +88,7 @@ function* withDiskErrors(reports: Iterable<FoundReport>): Generator<FoundReport>
   }
 }
 
-/** Gunicorn aborts a worker that has timed out, and then kills it. The worker's stack and its death have that timeout as their reason. */
+/** Gunicorn aborts a worker that has timed out, and then kills it. So the worker's stack and its death get the timeout as their reason. */
 function* withWorkerTimeouts(reports: Iterable<FoundReport>): Generator<FoundReport> {
   const timedOut = new Set<string | undefined>()
   for (const report of reports) {

@@ -10,10 +10,10 @@ const MESSAGE_KEYS = 'msg|message|@message|short_message'
 /** Pino and Bunyan write a number, and MongoDB a letter. */
 const FATAL = /^(fatal|d?panic|crit(ical)?|alert|emerg(ency)?|60|F)$/i
 const PINO_ERROR = 50
-/** GELF has the numbers of syslog, which fall as the level rises. */
+/** GELF logs use syslog's levels, in which a lower number is more severe. */
 const SYSLOG_ERROR = 3
 const MONGODB_FATAL = /"s":"F"/
-/** MongoDB logs its death in several fatal lines, of which these follow the one with the reason. */
+/** MongoDB logs several fatal lines when it dies. These come after the line that gives the reason, and are no further crashes. */
 const MONGODB_SEQUEL = /\*\*\*aborting after |^Writing fatal message/
 /** Other goroutines may log a few lines between a panic and its handler. */
 const HANDLER_LINES = [1, 2, 3, 4, 5]
@@ -77,7 +77,7 @@ function followsFatalLine(lines: Lines): boolean {
   return HANDLER_LINES.some((distance) => fatalMessage(lines(-distance) ?? '') !== undefined)
 }
 
-/** MongoDB has one message for all its invariants, so only the attributes tell them apart. */
+/** MongoDB logs the same message for every failed invariant, so the crash is named after the line's attributes too. */
 function ofMongodb(message: string, lines: Lines): CrashReport | undefined {
   if (MONGODB_SEQUEL.test(message.trim()) && findLine(lines, MONGODB_FATAL, -1, -LINES_BEFORE)) return undefined
   const line = lines(0) as string
@@ -97,7 +97,7 @@ export const recoveredPanic: CrashReader = {
   read(lines) {
     const line = lines(0) as string
     const stack = (line.match(STRING) ?? []).find((literal) => recoveredPanic.opening.test(literal))
-    // Code that runs while a panic unwinds the stack may log too, and has that panic among its frames.
+    // Deferred code may log an ordinary error during a panic, with the panic in its stack. So the rest of the line must mention a panic too.
     if (stack === undefined || !/panic|recover/i.test(line.replace(stack, '')) || followsFatalLine(lines))
       return undefined
     const message = fieldOf(line, 'panic|recover|recovered|error|err') ?? fieldOf(line, MESSAGE_KEYS) ?? ''

@@ -27,7 +27,7 @@ export type Doubt = {
   readonly mayBe?: string
   /** The queue or the partition that the doubt is about, as the servers' logs name it. */
   readonly key?: string
-  /** The time for which the system stood still, if it went on later. */
+  /** The period in which the system stood still. It is set only if the system resumed later. */
   readonly period?: { readonly fromNs: number; readonly toNs: number }
   /** The error that a client last got, if that explains the doubt. */
   readonly lastError?: string
@@ -80,7 +80,7 @@ export function isFindingName(name: string): boolean {
   return FINDING_CODES.includes(name) || isCrashName(name)
 }
 
-/** Returns true if the name is that of a crash or an exit. No anomaly explains these, as it may explain that a system does not recover. */
+/** Returns true if the name is that of a crash or an exit. An expected anomaly may excuse a failed recovery, but never one of these. */
 export function isDeathName(name: string): boolean {
   return name === 'unexpected-exit' || name === 'crash' || isCrashName(name)
 }

@@ -25,9 +25,9 @@ export const FINDINGS = {
   },
   'stranded-work': {
     meaning:
-      'Some inputs waited in vain for as long as ordeal allows, and were handled only after a later fault, such as a restart.',
+      'The application did not handle some inputs in the time that ordeal allows, but only after a later fault, such as a restart.',
     remedy:
-      'Let the application retry or give back the work that has failed. If it does so only later, give a longer --recovery-time.',
+      'Make the application retry failed work, or return it to the broker. If it is only slow to do so, give a longer --recovery-time.',
     isFinding: true,
     restsOnTimeout: true,
   },

@@ -1,6 +1,7 @@
 /**
- * The epilogue, in which each node leads in turn and old keys are written again, follows the history as an appendix. With some workloads
- * of users, and in simulated runs up to 0.8.0, the appendix begins with the closing phase, which may have final reads of its own.
+ * A history may have an appendix, which is stored in closing.jsonl. The appendix holds the epilogue, in which each node leads in turn and old keys
+ * are written again. With some user-defined workloads, and in simulated runs up to 0.8.0, it also holds the closing phase, which comes first and may
+ * have final reads of its own.
  */
 import type { CheckResult } from '../verdict.ts'
 import { computedList } from './computed-list.ts'

@@ -1,6 +1,6 @@
 import { isFaultOp, type Op } from './op.ts'
 
-/** Follows the periods in which no fault is in force. A fault counts from `planned`, because requests fail before its injection is recorded. */
+/** Tracks the calm periods, in which no fault is in force. A fault counts from its op `planned`, because it may act before `applied` is recorded. */
 export class Calm {
   /** The start of the present calm period. It is undefined while a fault is in force. */
   sinceNs: number | undefined = 0

@@ -1,4 +1,4 @@
-/** The words in which a finding says when a standstill ended. */
+/** Formats the faults and times that a finding of a standstill mentions. */
 import { listed } from '../listed.ts'
 import { plainFault } from '../plain-words.ts'
 

@@ -86,7 +86,7 @@ export function readParameter<Declared extends DeclaredParameters, Name extends 
   throw new PluginError('FAULT_PARAMETERS', message, { hint: parameter.help, facts: { type, parameters } })
 }
 
-/** Throws PluginError FAULT_PARAMETERS if the fault has a value other than 0 for a parameter that has no effect `when`. */
+/** Throws PluginError FAULT_PARAMETERS if the fault sets a parameter that has no effect. `when` says in which case, as in "beside 'truncate'". */
 export function refuseIdle({ type, parameters }: Fault, name: string, when: string): void {
   if (!parameters[name]) return
   throw new PluginError('FAULT_PARAMETERS', `'${shortName(name)}' of '${type}' has no effect ${when}`, {

@@ -97,7 +97,10 @@ function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
   return isEndless ? { ...read, times: 'forever' } : read
 }
 
-/** A step may wait for its nodes. On a command, though, `within` would be taken for a limit on its time, which it is not. */
+/**
+ * Returns true if `within` can apply to this action, because the action may have to wait for its nodes. A command gets it only if it waits for a
+ * leader, since users would otherwise mistake it for a timeout of the command.
+ */
 function mayWait(action: Action): boolean {
   if (action.do === 'wait' || action.do === 'steps') return false
   return action.do !== 'fault' || action.family !== 'exec' || needsLeader(action.nodes)

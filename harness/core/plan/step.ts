@@ -151,7 +151,7 @@ export type PlanStep = {
   readonly everyNs?: number
   /** The name under which later steps find the nodes of this step, and heal its fault. */
   readonly as?: string
-  /** This `wait`, which only ordeal's own plans have, lasts until the system has recovered or the recovery time has passed. */
+  /** If set, this `wait` continues until the system has recovered, for up to the recovery time. Only the plans that ordeal generates use it. */
   readonly awaitsRecovery?: true
   /** The next step does not wait for this one. */
   readonly isBackground?: true
@@ -229,7 +229,7 @@ export const SETTLE_NS = 5_000_000_000
 /** A run executes at most this many steps, so that a loop that never stops ends. */
 export const STEPS_MAX = 100_000
 
-/** Returns true if only the leader's name can resolve this choice. `names` has the nodes that steps have named with `as`. */
+/** Returns true if ordeal must know the leader to choose these nodes. `names` has the nodes that steps have named with `as`. */
 export function needsLeader(choice: NodeChoice | undefined, names?: { get(name: string): unknown }): boolean {
   if (choice === undefined) return false
   if (typeof choice === 'string')

@@ -1,7 +1,6 @@
 /**
- * Defines the corroboration of an invalid verdict: a recheck by an independent algorithm, and reruns of the same plan.
- * It is part of the record and never changes the verdict. If the recheck finds nothing at all, the result has become unknown earlier, in
- * checkers/checker-recheck.ts.
+ * Defines the corroboration of an invalid verdict: a recheck by an independent algorithm, and reruns of the same plan. It is part of the record and
+ * never changes the verdict. If the recheck confirms none of a checker's anomalies, checkers/checker-recheck.ts has already made that result unknown.
  */
 import type { Verdict } from '../verdict.ts'
 

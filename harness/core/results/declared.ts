@@ -83,11 +83,11 @@ export type AppliedSettings = {
   readonly safety?: readonly SafetyValue[]
 }
 
-/** The ways in which the settings let an acknowledged record of a log disappear without a loss. */
+/** The settings under which an acknowledged record may rightly disappear from a log, so that its absence proves no loss. */
 export type RecordRemovals = {
-  /** With this assignment, the broker may delete the beginning of a log once that is `afterMs` old. */
+  /** `setting`, written as NAME=VALUE, lets the broker delete the oldest records of a log once they are `afterMs` old. */
   readonly retention?: { readonly setting: string; readonly afterMs: number }
-  /** A producer may store a record twice, so the copy of a tombstone may delete a newer value. */
+  /** A producer may store a record twice, so the second copy of a tombstone may delete a newer value. */
   readonly resends?: true
 }
 

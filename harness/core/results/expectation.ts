@@ -25,7 +25,7 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return anomaly === undefined ? !isAssertion : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
-/** `kinds` may add the names of runs whose records are gone. `known` may accept crashes and exits. */
+/** `kinds` may include names that were found by runs whose records are no longer kept. `known` lists the crashes and exits to accept. */
 type Beside = { readonly kinds?: readonly string[]; readonly known?: KnownAnomalies | undefined }
 
 /** Returns true if what was expected is found, and nothing else. */
@@ -47,7 +47,7 @@ export function unexpectedIn(
   const broken = records.flatMap(brokenIn)
   if (verdict !== 'invalid') return broken.map(({ name }) => name)
   if (anomaly === undefined) return []
-  // These are the names of other runs, and the losses that only the totals have.
+  // `kinds` may have anomalies that `broken` lacks: those of runs without a record, and losses that appear only in the totals.
   const facts = records.flatMap((record) => record.facts ?? [])
   const others = kinds
     .filter((name) => ANOMALY_NAMES.includes(name) || !(Object.hasOwn(REASONS, name) || isDeathName(name)))
@@ -83,7 +83,10 @@ export function comparisonText(
   return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.${rule}`
 }
 
-/** Returns what a report calls the findings of a run: its anomalies, beginning with its name, and its crashes and exits, or else the codes of its doubts. */
+/**
+ * Returns the names under which a report lists what a run found. For an invalid run these are its anomalies, the main one first, and then its crashes
+ * and exits. For any other run they are the codes of its doubts.
+ */
 export function foundNames(record: Checked): readonly string[] {
   const broken = rankedIn(record)
   return broken.length === 0 ? expectableIn(record) : [...broken.map(({ name }) => name), ...deathsIn(record)]

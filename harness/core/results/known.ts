@@ -8,7 +8,7 @@ import { brokenIn, unexpectedIn } from './expectation.ts'
 import { type CheckedRecord, openQuestions } from './open-questions.ts'
 import { isCovered, type JudgedRun, type KnownAnomalies } from './suite-result.ts'
 
-/** Returns true if the records show something, all of it is listed, and no undecided check may hide anything else. */
+/** Returns true if the records have anomalies or findings, `known` lists all of them, and no undecided check could hide another. */
 export function hasOnlyKnown(
   records: readonly CheckedRecord[],
   known: KnownAnomalies | undefined,
@@ -31,14 +31,17 @@ export function hasUnacceptedViolation(
   return brokenIn(record).some((each) => !isKnown(each, known))
 }
 
-/** Returns the list, for a caller that cannot look behind an anomaly. Throws UsageError if it names anything but findings. */
+/** Returns `known`, or throws UsageError if it lists an anomaly. It is for callers that cannot search for what a known anomaly may hide. */
 export function onlyFindings(known: KnownAnomalies): KnownAnomalies {
   const other = Object.keys(known).find((name) => !isFindingName(name))
   if (other !== undefined) throw unknownName('BAD_OPTION', 'finding', other, FINDING_CODES)
   return known
 }
 
-/** A question does not matter if its worse answer is a known anomaly. Beside a finding every question does, since data may be gone. */
+/**
+ * Returns what the records leave undecided. An open question is ignored if the worst that it could reveal is a known anomaly. If the run also has a
+ * finding, such as a crash, no question is ignored, because data may have been lost.
+ */
 export function whatIsUndecided(
   records: readonly CheckedRecord[],
   known: KnownAnomalies | undefined,

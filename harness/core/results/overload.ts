@@ -5,12 +5,12 @@ import { undecided } from '../verdict.ts'
 import type { RunRecord } from './record.ts'
 
 const MACHINE = 'machine'
-/** Whatever its load, the machine was overloaded if ordeal's own process stood still for this long, and for this share of the run. */
+/** The machine also counts as overloaded if ordeal's own process was stalled for at least this long and for this share of the run. */
 const STARVED = { leastNs: 5e9, share: 0.1 }
 
 /**
- * Notes an overload, and adds a doubt if a finding rests on a timeout. The run then has no conclusion, which `known` cannot accept.
- * `load` is a clause on the machine's load, if that was too high.
+ * Records that the machine was overloaded, if it was. If one of the run's findings rests on a timeout, it also adds the doubt `busy-machine`, which
+ * `known` cannot accept. `load` describes the machine's load, and is given only if that was too high.
  */
 export function withOverload<Run extends Pick<RunRecord, 'results' | 'conditions'>>(
   run: Run,

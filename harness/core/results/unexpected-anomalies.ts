@@ -9,7 +9,7 @@ import { ANOMALY_KINDS, severityOf } from './anomaly-kinds.ts'
 
 export type Broken = Grouped<Fact | (Naming & Pick<Anomaly, 'restates' | 'isOfRefusal'>)>
 
-/** No other defect explains these kinds of damage. */
+/** The kinds of damage. An anomaly in one of these lists is accepted only if the expected anomaly is in the same list. */
 const DAMAGES: ReadonlyMap<string, readonly string[]> = new Map([
   ...ANOMALY_GROUPS,
   ['invented data', ['garbage-read', 'unexpected', 'unexpected-message', 'unexpected-effect']],
@@ -17,10 +17,10 @@ const DAMAGES: ReadonlyMap<string, readonly string[]> = new Map([
   ['outages', ['long-outage']],
 ])
 
-/** Returns the names of what was found beside the expected anomaly, or in its place, and is no part of the same defect. */
+/** Returns the names of the anomalies and refuted facts that the expected defect does not explain. */
 export function unexpectedBeside(expected: string, broken: readonly Broken[]): readonly string[] {
   const wanted: readonly Broken[] = [{ name: expected }, ...broken.filter((each) => isWanted(expected, each))]
-  // A fact about the nodes' logs has no symptom. If it is refuted, clients see that as a loss.
+  // A refuted fact without a symptom is about the nodes' logs. Clients would see such a defect as a lost write, so it counts as a loss.
   const damages = wanted.map((each) => (isFact(each) && each.symptom === undefined ? ANY_LOSS : damageOf(each)))
   const isLoss = damages.includes(ANY_LOSS)
   const rank = Math.min(...wanted.map(rankOf))
@@ -33,13 +33,19 @@ export function unexpectedBeside(expected: string, broken: readonly Broken[]): r
   return [...new Set(broken.flatMap((each) => (isAccepted(each) ? [] : each.name)))]
 }
 
-/** A loss that was first taken for a stale read is not the stale read that the user expects. It is still not linearizable. */
+/**
+ * Returns true if this is the expected anomaly. A loss that was first reported as a stale read does not match `stale-read`, because it is worse. It
+ * does match `nonlinearizable`, which is still true of it.
+ */
 function isWanted(expected: string, each: Broken): boolean {
   const names = each.group === ANY_LOSS && expected !== 'nonlinearizable' ? [each.name] : namesOf(each)
   return each.group === expected || names.some((name) => standsFor(expected, name))
 }
 
-/** A simulated node that has lost entries may break an assertion, and a leader that acknowledges too early also refuses too early. */
+/**
+ * Returns true for two side effects of a bug that loses writes. A simulated node that has lost log entries may fail an assertion. And a leader that
+ * answers before it commits may also refuse a compare-and-set that later takes effect.
+ */
 function mayComeWithLoss(each: Broken): boolean {
   return each.name === 'node-crashed' || (!isFact(each) && each.isOfRefusal === true)
 }
@@ -48,14 +54,17 @@ function restates(expected: string, each: Broken): boolean {
   return !isFact(each) && each.restates === expected && expected !== 'stale-read'
 }
 
-/** An anomaly without a rank, such as a plugin's or a failed assertion, cannot be compared, and so is a damage of its own. */
+/** Returns the kind of damage, if any. An anomaly without a severity, such as a plugin's, cannot be ranked, and so counts as its own kind. */
 function damageOf(each: Broken): string | undefined {
   const { name, group } = each
   const [listed] = [...DAMAGES].find(([damage, names]) => damage === name || names.includes(name)) ?? []
   return group ?? listed ?? (isFact(each) || severityOf(name) < ANOMALY_KINDS.length ? undefined : name)
 }
 
-/** The checkers report a refuted fact again under names of their own, which are only known if the fact shows a stale read. */
+/**
+ * Returns the severity, where 0 is the worst. The checkers report the defect behind a refuted fact again, under their own names. Unless the fact
+ * shows a stale read, those names could be any, so the fact ranks worst and accepts them all.
+ */
 function rankOf(each: Broken): number {
   if (!isFact(each)) return severityOf(each.name)
   return each.symptom === 'stale' ? severityOf('stale-read') : 0

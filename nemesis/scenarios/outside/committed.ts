@@ -137,7 +137,7 @@ function* sayCommitted(store: Store, { leader, followers }: BareMajority, senten
 /** Reads right after the election, and again after the new leader's first commit. That distinguishes a missing read barrier from a lost write. */
 function* askNextLeader(store: Store, among: NodeNames, fact: FactName): Step<void> {
   const first = yield* earliestRead(store, among)
-  // The race is over, and the delay can choke a store that sends one message at a time.
+  // The delay is no longer needed after the first read, and it can stall a store that sends one message at a time.
   yield* store.delay([], 0)
   yield* store.commit(among)
   const hasSurvived = (yield* store.get(fact, among)) === NEW

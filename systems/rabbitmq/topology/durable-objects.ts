@@ -14,8 +14,9 @@ const DIRECT = 'amq.direct'
 /** The reader of another node may hold a queue's messages for a moment. */
 const TRIAL = { withinMs: 1_000, everyMs: 20 }
 /**
- * RabbitMQ's queues have no ids, so each life of a queue gets its own limit on its size, far above what it will hold. Over AMQP, only the
- * refusal of a different declaration reveals an argument, and only one that the broker knows (rabbit_amqqueue:assert_equivalence).
+ * RabbitMQ's queues have no ids, so ordeal encodes one in an argument: each new queue gets a unique size limit, far above what it will hold. AMQP
+ * cannot read an argument back. But if a queue is declared again with another value, the broker's refusal quotes the current one. That works only for
+ * arguments that the broker knows (rabbit_amqqueue:assert_equivalence).
  */
 const ID = { argument: 'x-max-length-bytes', base: 1e9 }
 const OTHER_ID = new RegExp(`inequivalent arg '${ID.argument}'.* current is (?:none|(?:the value )?'(\\d+)')`)
@@ -90,7 +91,7 @@ function declare({ channel, name, settings }: Named, id?: number): Promise<unkno
   })
 }
 
-/** Declares the queue with an id that none has. The refusal closes the channel. */
+/** Reads the queue's id from the broker's refusal to declare it with the id 0, which no queue has. The refusal closes the channel. */
 async function idOf(object: Named): Promise<string> {
   const answer = await declare(object, 0).then(() => 'the queue vanished during the read', messageOf)
   const [isRefused, limit] = OTHER_ID.exec(answer) ?? []

@@ -64,7 +64,7 @@ class QueueOwner {
   readonly #target: string
   readonly #connection: AmqpConnection
   readonly #queue: string
-  /** An exclusive queue needs none, because no restart brings it back. */
+  /** It shows whether the node has restarted. An exclusive queue has no witness, because a restart never restores such a queue. */
   readonly #witness: Witness | undefined
   readonly #contents: number[] = []
   #channel: ConfirmChannel | undefined
@@ -146,7 +146,7 @@ class QueueOwner {
     this.#connection.drop()
   }
 
-  /** The broker may cancel a consumer because the queue's process has crashed, and its successor has never had one. */
+  /** The broker may cancel a consumer because the queue's process crashed. The restarted queue has never had a consumer, so it may rightly stay. */
   #noteCancel(): void {
     this.#consumerTag = undefined
     this.#mayHaveRestarted ||= this.#witness !== undefined
