@@ -68,8 +68,9 @@ export class App {
   traffic: Traffic | undefined
   /** The application is idle if nothing has moved for this long. */
   quietMs = 0
-  /** The application gets this long to finish by itself what a fault has interrupted, and the next for an event in its outbox. */
+  /** The application gets this long to finish by itself the work that a fault has interrupted. */
   recoveryMs: number
+  /** An event may stay in the application's outbox for this long before it counts as stranded. */
   outboxPatienceMs: number
   /** This is 0 unless the application seems to commit on a timer. */
   commitEveryMs = 0

@@ -24,7 +24,7 @@ export async function endService(service: ServiceTest, afterId: number, works: b
   const isDone = () => isDecided() && (!hasOutbox || feed.isUpToDate)
   const isIdle = works && (await awaitQuiet(service, isDone))
   const outbox = isIdle && hasOutbox ? await awaitOutbox(service, afterId, isDone) : undefined
-  // A service may finish at its shutdown what it would otherwise have kept for good.
+  // A shutdown may make the service finish work that was stuck, which would hide that bug. So the service first gets time to finish it alone.
   if (works) await app.stranded.awaitResults({ signal }).then(() => app.stranded.noteCure('shut the service down'))
   await Promise.all(instances.map((each) => (works ? each.shutDown() : each.kill())))
   const left = await readLeftovers(service, works && !isDecided() ? RETRIES.withinMs : 0)

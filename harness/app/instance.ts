@@ -67,10 +67,10 @@ type Own = {
   readonly namesEngine: boolean
   readonly folder: string
   readonly port: number
-  /** When the present process first connected to a server or a database. */
+  /** The time at which the current process first connected to a server or a database. */
   readonly life: { connectedMs: number | undefined }
   readonly readyOnce: 'consumes' | 'listens' | 'connects'
-  /** It is called if the instance exits by itself at its work, or fails in any start but its first. */
+  /** It is called if the instance exits by itself while it works, or if it fails during any start but its first. */
   readonly onOwnExit: (instance: Instance, ending: ExitDetails | undefined) => void
 }
 
@@ -145,7 +145,7 @@ export class Instance {
   readonly #own: Own
   readonly #signal: AbortSignal
   #shouldRun = false
-  /** Its first start, in which it may race with the others to set things up, is over. */
+  /** True once the first start is over. During that start, instances may race to create tables or topics, and the losers may exit. */
   #isSetUp = false
   #mayHaveContainer: boolean
   /** The gate's counts when the process last started or ended. */
@@ -177,7 +177,10 @@ export class Instance {
     return this.gate.counts.consume > this.#before.consume
   }
 
-  /** From this time on a fault can reach the present process. A hold that is healed together with a kill ends just after the start. */
+  /**
+   * The time from which a fault can affect the current process: its first connection, or a moment after its start at the latest. The start itself
+   * would be too early, because a hold that is healed together with a kill ends just after the new process has started.
+   */
   get exposedMs(): number {
     return Math.min(this.#own.life.connectedMs ?? Infinity, this.startedMs + CONNECT_MS)
   }

@@ -11,7 +11,7 @@ export type SentInput = {
   /** The index of the step since which the result is missing, and of the step in which a second one came. */
   missingSince?: number | undefined
   twiceSince?: number | undefined
-  /** The first time at which a read showed the result of a later input of its partition, but not its own. */
+  /** When this input was overtaken: a read first showed the result of a later input of the same partition, but not of this one. */
   passedMs?: number | undefined
   /** How long after `passedMs` its result came. */
   lateMs?: number

@@ -48,7 +48,7 @@ export function portsWithInstances(ofBrokers: AsyncPorts, app: App): AsyncPorts 
   }
 }
 
-/** Says what the step does if it may free stranded work, because it ends a process or a connection. */
+/** If the step ends a process or a connection, it may free stranded work. This returns the words for such a step, and undefined for any other. */
 function cureBy(step: Parameters<AsyncPorts['perform']>[0], hitsService: boolean): string | undefined {
   const isCut =
     step.port === 'requests'

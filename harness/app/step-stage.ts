@@ -12,7 +12,7 @@ export type StepStage = {
   readonly nowNs: () => number
   /** It aborts when the main phase ends. */
   readonly over: AbortSignal
-  /** Shows what a long wait is for, where no status line does. */
+  /** Reports what a long wait is for. Only callers without a status line give it. */
   readonly onWait?: (text: string) => void
 }
 

@@ -1,6 +1,7 @@
 /**
- * A service may handle new inputs while older ones wait for good, as when it neither acknowledges nor rejects a message. Ordeal's next restart
- * would free those, and so hide the bug. So the next fault waits for them, and an input that needs such help is a finding.
+ * Finds stranded work: inputs that a service never finishes although it handles later ones, as when it neither acknowledges nor rejects a message.
+ * Ordeal's next restart would free such inputs, and so hide the bug. So the next fault waits for them. If an input gets its result only after a later
+ * fault, that is the finding `stranded-work`.
  */
 import { until, type Wait } from '../contracts/until.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
@@ -41,9 +42,9 @@ export class StrandedWork {
   readonly #app: WorkingApp
   readonly #calm = new Calm()
   readonly #stranded = new Map<SentInput, Stranded>()
-  /** The present or the last period without a fault. */
+  /** The current period without a fault, or the last one while a fault is in force. The times are those of `performance.now()`. */
   #calmMs = { from: 0, to: Infinity }
-  /** The same period's start, in the time of the history. */
+  /** The start of that period on the history's clock. */
   #healedNs = 0
 
   constructor(app: WorkingApp) {
@@ -57,7 +58,7 @@ export class StrandedWork {
     this.#healedNs = this.#calm.sinceNs ?? this.#healedNs
   }
 
-  /** True while the next fault must wait. One input that has waited in vain decides the run, so no later fault waits for another. */
+  /** True while the next fault must wait. Once one input has used up its time, the run cannot pass, so later faults no longer wait. */
   get isDue(): boolean {
     if (this.#calmMs.to < Infinity || this.#calmMs.from === 0 || this.#stranded.size > 0) return false
     const awaited = this.#app.feeds.flatMap((feed) => this.#awaitedIn(feed).map((input) => ({ feed, input })))
@@ -93,7 +94,7 @@ export class StrandedWork {
     }
   }
 
-  /** Returns a finding for each step whose stranded inputs have had their results since. The others are lost or outstanding. */
+  /** Returns a finding for each step whose stranded inputs got their results later. The checkers report the inputs that never got one. */
   doubts(
     steps: readonly Pick<TriedStep, 'name'>[],
     hasResult: (input: SentInput) => boolean = ({ results }) => results > 0,
@@ -116,13 +117,16 @@ export class StrandedWork {
     })
   }
 
-  /** Nothing can free an input that the service has given up, so such a loss costs no wait. Nor does one that no later input will follow. */
+  /**
+   * Returns the inputs for which the next fault should wait. It leaves out those that no wait can help: an input that the service has dropped, and
+   * one that the service has not reached while no further inputs are being sent.
+   */
   #awaitedIn({ ledger, rate }: Feed): readonly SentInput[] {
-    // While inputs flow, some are always under way, so only those that have met a fault or been overtaken are awaited.
+    // Under load, some inputs are always in progress. So wait only for those that a fault may have hit, or that later inputs have overtaken.
     const lastMs = this.#calmMs.from + JUST_HEALED_NS / 1e6
     const isOfFault = ({ sentMs, missingSince }: SentInput) =>
       missingSince !== undefined || sentMs <= lastMs || rate === 0
-    // A service that works out of order always has overtaken inputs, so one counts only once it is later than any other has been.
+    // A service that works out of order always has overtaken inputs. So wait for one only if it is later than any other has been since the heal.
     const usualMs = ledger.inputs
       .values()
       .reduce((most, { sentMs, lateMs = 0 }) => (sentMs > lastMs ? Math.max(most, lateMs) : most), 0)
@@ -132,14 +136,14 @@ export class StrandedWork {
     return [...ledger.missing].filter((input) => (isOfFault(input) || isOvertaken(input)) && mayCome(input))
   }
 
-  /** Ordeal sees no delivery to a consumer in the test's own process, so that one may hold any input. */
+  /** Returns true if an instance has received the input and not released it. A consumer in the test's process cannot be seen, so it may hold any. */
   #isHeld({ id }: SentInput): boolean {
     if (this.#app.instances.length === 0) return true
     const last = this.#app.trails.of(id).findLast(({ what }) => what === 'delivered' || RELEASES.includes(what))
     return last?.what === 'delivered' && !this.#app.isAutoAcking
   }
 
-  /** A service that is still working its way towards an input is only slow. */
+  /** Returns true if the input has used up its time. That never holds while the service still works through the backlog before that input. */
   #isOverdue({ ledger }: Feed, input: SentInput): boolean {
     const { passedMs } = input
     const isOutOfReach = passedMs !== undefined || this.#endMs - ledger.movedMs(input.id) >= this.#app.recoveryMs
@@ -154,7 +158,7 @@ export class StrandedWork {
     return input.passedMs !== undefined && !this.#isHeld(input) && this.#app.mayHaveOutbox
   }
 
-  /** An outbox's time begins only when the service shows that it works again. */
+  /** Returns how long the input has waited without a fault. For an outbox, that counts only from when a later input showed that the service works. */
   #waitedMs(input: SentInput): number {
     const passedMs = this.#mayBeInOutbox(input) ? input.passedMs : undefined
     return this.#endMs - Math.max(this.#calmMs.from, passedMs ?? input.sentMs)

@@ -23,7 +23,7 @@ export class ClientPool {
   open(start: () => CommandClient): AsyncClient {
     // Discard spare processes that have exited, as some do if they find no server at their start.
     this.#spares = this.#spares.filter(({ hasEnded }) => !hasEnded)
-    // A spare may have connected when it started, long ago. The run is about to end, so none takes its place.
+    // The final reads need new connections, but a spare may have connected long ago. So close the spares, and start no more, since the run is ending.
     const wantsSpares = !isRenewal()
     const retired = Promise.all((wantsSpares ? [] : this.#spares.splice(0)).map((spare) => spare.close()))
     const client = this.#spares.shift() ?? start()

@@ -58,7 +58,7 @@ export class ProcessLog {
     this.replacements = 0
   }
 
-  /** A process whose start ordeal has planned is no replacement, although its predecessor was closed. */
+  /** With `isPlanned`, ordeal starts this process for the final reads, so it does not count as the replacement of a failed one. */
   #join(name: string, isControl: boolean, isPlanned: boolean): ProcessListener {
     const label = isControl ? 'control' : `#${++this.processes}`
     const onStderr = (line: string) => this.#write(name, `[${label}] ${hideSecrets(line)}\n`)

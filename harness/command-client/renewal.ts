@@ -1,6 +1,6 @@
 /**
- * Tells a client program that it is opened for the final reads, which must not trust old connections. The program may be started deep
- * inside a user's definition, so it learns this through the asynchronous context.
+ * A renewal replaces a client by a new one for the final reads, which must not use old connections. The pool of client programs must know about that,
+ * but a user's definition may stand between it and the caller. So the flag travels in the asynchronous context.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
 

@@ -80,7 +80,7 @@ export type Command =
       readonly node: string
       readonly request: ClientRequest
       readonly values?: readonly number[]
-      /** If set, the process needs a client that has had no connection so far, even if clients are otherwise kept alive. */
+      /** If set, this operation needs a newly opened client, even if the run otherwise keeps its clients. */
       readonly isRenewal?: true
       /** If set, this replaces the run's deadline. */
       readonly deadlineMs?: number

@@ -58,7 +58,7 @@ export type RunFacts = {
   readonly finalReadsMayBeOld?: true
   /** The run commits a write before it trusts its final reads, so no earlier write can still be pending. */
   readonly flushesWrites?: true
-  /** What the final reads lack is lost only if they went on for this long. It is Infinity if nobody has stated a bound. */
+  /** A missing write or message is lost only if the final reads lasted at least this long. It is Infinity if nobody has stated such a bound. */
   readonly silenceMs?: number | undefined
   /** The ways in which the settings let an acknowledged record disappear. */
   readonly removals?: RecordRemovals | undefined

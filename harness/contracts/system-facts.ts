@@ -67,7 +67,7 @@ export type SystemFacts = {
   readonly plainValues?: true
   /** The client is a program, given by `--client` or `commandClient()`. See docs/reference/checking-a-client.md. */
   readonly hasClientProgram?: true
-  /** The client follows no redirect and no address that a server advertises, as that of `httpClient()`. */
+  /** The client connects only to its own node, and follows no redirect or advertised address. That is true of `httpClient()`. */
   readonly callsOnlyItsNode?: true
   readonly options: OptionTable
   /** Describes how the system takes settings and configuration files in the vendor's own format, if it does. */

@@ -50,7 +50,7 @@ export type WorkloadContext = {
   readonly isolation?: string | undefined
   /** How many workers need to make the final reads. By default all do. */
   readonly readers?: number
-  /** If true, new clients make these final reads, so nothing that earlier clients have read may be left out. */
+  /** If true, new clients make these final reads. They must then read everything again, including what the old clients have already read. */
   readonly hasNewClients?: boolean
   /** If true, some nodes may refuse every request even without a fault, as the followers of some stores do. */
   readonly mayRefuse?: boolean
@@ -89,7 +89,7 @@ export type WorkloadClosing = {
    * again after the final reads. No checker judges these writes.
    */
   readonly writeTo?: (key: string, number: number) => ClientRequest
-  /** If set, the final reads change nothing, so new clients repeat them, and so does each node's turn as the leader. The turns need `writeTo`. */
+  /** If set, the final reads change nothing. New clients then repeat them, and with `writeTo` they are also repeated while each node leads. */
   readonly repeatsReads?: true
   /**
    * With this request, a client makes its own node the leader for such a turn, so that no link has to be cut. The answer is false if the node

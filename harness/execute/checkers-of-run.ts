@@ -24,7 +24,10 @@ export function checkersOf(workload: Workload, facts: RunFacts): readonly string
   return [...checkers, ...(inside.logs === undefined ? WHITE_BOX_CHECKERS : [BROKER_CHECKER])]
 }
 
-/** Runs the named checkers. If they stop at a violation, it looks behind that for a loss and, if an anomaly is expected, for all others. */
+/**
+ * Runs the named checkers. A checker may stop at its first violation, so this then searches for a lost write behind it. If `--expect` names an
+ * anomaly, it searches for all hidden anomalies.
+ */
 export function checkRun(
   names: readonly string[],
   whole: History,

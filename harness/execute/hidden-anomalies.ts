@@ -35,7 +35,7 @@ export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt)
   return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
 }
 
-/** An expected anomaly may hide a worse one. Without one, any violation fails the caller, so nothing is searched. */
+/** Searches for hidden anomalies only if one is expected, since that one may hide a worse one. Otherwise any violation already fails the caller. */
 export function withHiddenBehind(
   expected: Expectation | undefined,
   form: FormAttempts,

@@ -29,8 +29,8 @@ export function mayHideViolation(error: unknown): boolean {
 }
 
 /**
- * Calls `executeRun`. If the environment fails or the time is up after an invalid history was recorded, it returns that verdict anyway.
- * A run that was out of time could not have passed, so it is returned only if `isFailure` finds a violation that its caller does not accept.
+ * Calls `executeRun`. If the environment fails or the time is up after an invalid history was recorded, it returns that verdict anyway. An unfinished
+ * run must never pass. So a run that was out of time is returned only if `isFailure` says that the caller does not accept its violation.
  */
 export async function executeKeepingViolation(
   prepared: PreparedRun,
@@ -64,7 +64,7 @@ export function outOfTime(): EnvironmentError {
   return new EnvironmentError('INTERRUPTED', 'the budget was spent')
 }
 
-/** A plugin's checker may rely on a whole run, so what it alone finds in a part of one is only a reason not to pass. */
+/** A plugin's checker may need a whole run. If only such checkers object to the unfinished history, this throws instead of calling the run invalid. */
 function requireProof(stopped: FinishedRun): FinishedRun {
   const invalid = stopped.record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
   const isOfPlugin = (name: string) => CHECKERS.some((each) => each.name === name && !BUILT_IN_CHECKERS.includes(each))

@@ -7,7 +7,7 @@ import { withHiddenInRun } from './hidden-anomalies.ts'
 import { warnOfUnknownNames } from './known-names.ts'
 import type { Observer } from './observer.ts'
 
-/** The verdict stays. A known anomaly may hide another, so the checkers first look behind it. */
+/** Sets `expectationMet` if `known` lists all that the run found, including hidden anomalies. The verdict does not change. */
 export function withKnown(finished: FinishedRun, prepared: PreparedRun, observer: Observer): FinishedRun {
   const { known, expect } = prepared.scenario
   if (known === undefined) return finished

@@ -1,6 +1,6 @@
 /**
- * Keeps secrets out of a run's copies of the user's files, and puts them back when a copy is loaded. A secret comes back from the
- * original file if that still has the line, and else from the variable that its placeholder names.
+ * Keeps secrets out of a run's copies of the user's files, and puts them back when a copy is loaded. A secret is taken from the original file if that
+ * still has the same line, and otherwise from the variable that its placeholder names.
  */
 import { readFileSync } from 'node:fs'
 import { UsageError } from '../core/errors.ts'
@@ -10,12 +10,12 @@ import { numberedPlaceholder } from '../core/secrets.ts'
 import { ASSIGNED_STRING, COMMENT_OR_STRING, secretsInCode } from '../core/secrets-in-text.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
 
-/** Only ordeal writes numbered placeholders. Any other one is the user's, and must reach the plan that has it. */
+/** Matches the placeholders that ordeal puts into copies. Any other `{secret:NAME}` is the user's own, and must stay for the plan to resolve. */
 const NUMBERED = /\{secret:(ORDEAL_SECRET_\d+)\}/g
 /** Tells code from a YAML plan, in which a secret needs no quotes. */
 const IS_CODE = /^(import|export|const|let|var|module\.exports)\b/m
 
-/** A client of the user may send a password that ordeal sees nowhere but in the code. */
+/** Notes the secrets in a user's code. A client may send a password that appears nowhere else, and a server may then log it. */
 export function noteSecretsOfCode(text: string): void {
   for (const found of secretsInCode(text)) noteFound(found)
 }
@@ -33,7 +33,7 @@ export function withoutSecretsInCode(
   return replaceSpelledOut(unassigned, (_, value) => ifKnown(value))
 }
 
-/** Returns true if a word is a name in the code, which a placeholder would turn into a syntax error. */
+/** Returns true if the word is an identifier in the code. Replacing that with a placeholder would cause a syntax error. */
 function isName(text: string, word: string, at: number): boolean {
   if (!/^[a-z_]+$/i.test(word) || !IS_CODE.test(text)) return false
   const around = [...text.matchAll(COMMENT_OR_STRING)].find(
@@ -73,7 +73,7 @@ function secretsOfLine(lines: readonly string[], at: number, originalLines: read
 function restoredLine(line: string, inOriginal: string[]): string {
   return line.replace(NUMBERED, (placeholder, name: string) => {
     const value = inOriginal.shift() ?? process.env[name]
-    // The copy does not say how certain this secret was, so it counts as suspected until the code or the nodes confirm it.
+    // The copy does not record whether this value was definitely a secret. So it is only suspected until the code or a node confirms it.
     if (value !== undefined && !isSecret(value)) noteSecret(name, value, false)
     return value ?? placeholder
   })

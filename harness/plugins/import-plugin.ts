@@ -108,7 +108,10 @@ function textOf(file: string): string {
   return readCopy(file, original && fileURLToPath(original))
 }
 
-/** Adds a file to those of the plugin. Node gets a hook only for a copy that lacks secrets, since such a hook sees every module. */
+/**
+ * Adds a file to those of the plugin. If it is a copy with placeholders, a load hook restores its secrets. Other files get no hook, because each hook
+ * runs for every module that Node loads.
+ */
 function noteFile(files: Set<string>, file: string): void {
   if (files.has(file)) return
   files.add(file)

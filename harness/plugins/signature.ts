@@ -49,12 +49,12 @@ export function keepSigned(
   commands: readonly (readonly string[])[] = [],
 ): ReadonlyMap<string, string> {
   noteSecrets(process.env)
-  // A definition reveals its secrets only when its nodes start, which is after the first copies are made.
+  // Some secrets become known only when the nodes start, after the first copies are written. So the copies are written again for each new secret.
   return store.writeAtEachSecret(() => {
     const copies = keepCode(store, 'nemeses', nemeses)
     keepCode(store, 'plugins', plugins)
     keepCode(store, 'plans', planFiles)
-    // The signature is verified against this list, so it must be exact unless the run is refused for a secret in it.
+    // The signature covers these commands, so they must be stored unchanged. Only definite secrets are hidden, and a plan with one is refused anyway.
     const unlessSuspected = (secret: string) =>
       isSuspected(secret) ? secret : numberedPlaceholder(secret, process.env)
     if (commands.length > 0)

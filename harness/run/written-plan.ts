@@ -95,7 +95,7 @@ function asExecuted(scheduled: PlannedFault, { planned, healed }: Ops, endNs: nu
 
 /** Returns the comment at the top of a written plan. */
 export function planComment({ seed }: Scenario, isSimulated: boolean, ending?: 'early' | 'overtime'): string {
-  // Overtime skips faults of the schedule, while a plan numbers its faults without gaps.
+  // A run with overtime skips some faults of its schedule, so their numbers have gaps. A plan numbers its faults without gaps.
   const exception = { early: ' up to its early end', overtime: ', except for the numbers of its faults' }
   return [
     'These are the faults of one run, each at its own time. To change them, edit a copy of this file and give it to --nemesis.',

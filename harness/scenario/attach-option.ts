@@ -83,7 +83,7 @@ export async function attachedBy(options: ScenarioOptions): Promise<RunningClust
   return withRoles({ ...nodes, ...ports, ...commands })
 }
 
-/** A command may spell out a password that only a container reveals. A missing engine or container is reported when the run attaches. */
+/** A command may contain a password that is recognisable only from a container's settings. A missing engine or container is reported when the run attaches. */
 async function noteSecretsOf(containers: readonly string[]): Promise<void> {
   const [{ connectEngine }, { noteSecretsOfContainers }] = await Promise.all([
     import('../runtime/docker/engine/engine.ts'),

@@ -1,6 +1,6 @@
 /**
- * Chooses the servers' version if the user names none: the one that the user's files state, or the default if that one cannot be had.
- * A test never falls back from the default, because another release may have bugs that the user has not asked to meet.
+ * Chooses the servers' version if the user names none. That is the version that the user's files state, or the default if that one is unavailable. A
+ * test never falls back from the default to an older release, whose known bugs could fail it.
  */
 import type { System } from '../contracts/system.ts'
 import { HarnessError, UsageError } from '../core/errors.ts'

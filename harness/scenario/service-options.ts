@@ -80,7 +80,7 @@ export function furtherOutputs(to: string | readonly string[] = []): Pick<Scenar
 
 /** Returns the service's commands in the form in which a run may store them. */
 export function serviceWithoutSecrets(scenario: Scenario): Partial<Scenario> {
-  // The other commands may spell out a secret that only the service's files reveal.
+  // The other commands may contain a secret that is recognisable only from the service's files, such as its .env.
   if (scenario.app !== undefined) noteProgramSecrets({ command: scenario.app })
   const names = [...MAY_HAVE_SECRETS, ...(requestOf(scenario.from) ? (['from'] as const) : [])]
   const given = names.filter((name) => scenario[name] !== undefined)

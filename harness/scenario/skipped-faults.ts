@@ -1,4 +1,4 @@
-/** Checks that `--skip-fault` names faults that the plans have. A run would otherwise keep a fault that its user believes gone. */
+/** Checks that `--skip-fault` names faults that the plans have. After a typo, the run would otherwise inject a fault that the user meant to skip. */
 import { UsageError } from '../core/errors.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { fileAndLine } from '../core/plan/text.ts'

@@ -37,7 +37,7 @@ export function identityOf(subject: object, details: object = {}): CellIdentity 
 
 function digestOf(value: object): string {
   const text = JSON.stringify(value, (_, each: unknown) => {
-    // The number of a secret depends on the cells that were prepared before.
+    // A secret's number depends on which cells were prepared earlier, so it must not change the digest.
     if (typeof each === 'string') return each.replaceAll(/(?<=\{secret:ORDEAL_SECRET_)\d+/g, '1')
     return hasFields(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each
   })

@@ -158,7 +158,7 @@ export function asTyped({ settings, ...options }: CellOptions): ScenarioOptions 
   return { ...Object.fromEntries(typed), set: assignmentsOf(settings) }
 }
 
-/** A suite applies `known` itself, together with its baseline, so its runs and their replay commands go without that list. */
+/** Works like `asTyped`, but leaves out `known`. A suite applies that list itself, together with its baseline. */
 export function asTypedCell({ known: _, ...options }: CellOptions): ScenarioOptions {
   return asTyped(options)
 }

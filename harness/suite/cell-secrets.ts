@@ -10,16 +10,19 @@ import { secretsInConfiguration } from '../core/secrets-in-text.ts'
 import { unlessThrown } from '../core/unless-thrown.ts'
 import type { CellOptions } from './cell-options.ts'
 
-/** `compose` is the file that gets the variables in `env`. */
+/** Returns a cell's options with their secrets hidden. `compose` is the compose file that uses the variables in `env`. */
 export type Mask = (options: CellOptions, compose?: string) => CellOptions
 
 const MASKED = /hidden-\d+$/
 /** These options have free text, which may spell out a secret. */
 const FREE_TEXT = ['from', 'message', ...ROWS.filter(({ trust }) => trust === 'command').map(({ key }) => key)]
 
-/** The mask numbers the secrets of each variable or option, since a hash would let anybody test guesses. Paths begin in `folder`. */
+/**
+ * Returns a mask that replaces the secrets of each variable or option with `hidden-1`, `hidden-2` and so on. A hash would let anybody test guesses.
+ * Relative paths are resolved from `folder`.
+ */
 export function newMask(folder = '.'): Mask {
-  // A job inherits the numbered variables of its suite, and must still give each cell the same name.
+  // A job's process inherits ORDEAL_SECRET_1 and so on from its suite. They are left out, so that both processes give each cell the same name.
   noteSecrets(Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ORDEAL_SECRET_'))))
   const seen = new Map<string, readonly string[]>()
   const hidden = (name: string, value: string): string => {
@@ -47,7 +50,7 @@ export function newMask(folder = '.'): Mask {
     const { env, settings } = options
     const project = compose ? unlessThrown(() => readFileSync(resolve(folder, compose), 'utf8'), '') : ''
     const texts = Object.entries(options).filter(([name]) => FREE_TEXT.includes(name))
-    // One option may spell out a secret that only another one, or the compose file, reveals.
+    // One option may contain a secret that is recognisable only from another option, or from the compose file.
     noteSecrets(
       env ?? {},
       texts.flatMap(([, value]) => value).filter((text) => typeof text === 'string'),
@@ -57,7 +60,7 @@ export function newMask(folder = '.'): Mask {
       ...options,
       ...Object.fromEntries(texts.map(([name, value]) => [name, maskOption(name, value)])),
       ...(env && { env: maskEach(env, (name, value) => isSecretVariable(name, value, project)) }),
-      // The system's own settings have no dot, and a name such as `keys` means no secret there.
+      // Only settings with a dot, which go to the vendor's configuration, can be secrets. Ordeal's own, such as `keys`, never are.
       ...(settings && {
         settings: maskEach(settings, (name, value) => name.includes('.') && holdsSecret(name, value)),
       }),
@@ -67,7 +70,7 @@ export function newMask(folder = '.'): Mask {
 
 function isSecretVariable(name: string, value: string, project: string): boolean {
   if (isPrivateVariable(name, value)) return true
-  // A marker in place of the variable shows whether the compose file uses it as a password.
+  // Replace the variable with a marker, and see whether that marker then stands where the compose file has a password.
   const marker = 'marker0of0variable'
   const marked = project.replaceAll(/\$\{(\w+)[^}]*\}|\$(\w+)/g, (whole, braced, bare) =>
     (braced ?? bare) === name ? marker : whole,

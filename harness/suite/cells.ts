@@ -53,8 +53,8 @@ const SUITE_OPTIONS = ['matrix', 'include', 'exclude', 'budget', ...CELL_OPTIONS
 const OF_CLUSTER = ['nodes', ...Object.keys(USERS_CLUSTER)]
 
 /**
- * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the
- * wrong value in `facts.place`. The suite's paths begin in `folder`.
+ * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the wrong value in `facts.place`.
+ * Relative paths in the suite are resolved from `folder`.
  */
 export function expandSuite(definition: unknown, overrides: CellOptions = {}, folder = '.'): Suite {
   const { $schema: _, name, budget, matrix, include, exclude, ...rest } = fieldsOf(definition, 'a suite')
@@ -201,7 +201,10 @@ function cellOf(
   return { name, place, options, ...(seeds !== undefined && { seeds: parseSeeds(seeds) }) }
 }
 
-/** A cell with its own `expect` has no use for the suite's known anomalies, but a known crash may come beside the one that it names. */
+/**
+ * Returns the suite's options as one cell inherits them. A cell with its own `expect` inherits no known anomalies. If it expects a named anomaly, it
+ * still inherits the known crashes and other findings, which may occur beside that anomaly.
+ */
 function inheritedBy({ expect }: CellOptions, common: CellOptions): CellOptions {
   if (expect === undefined) return common
   const { known = {}, ...rest } = common
@@ -209,7 +212,7 @@ function inheritedBy({ expect }: CellOptions, common: CellOptions): CellOptions 
   return findings.length === 0 ? rest : { ...rest, known: Object.fromEntries(findings) }
 }
 
-/** Returns the suite's options that a cell leaves to the others, because it chooses its own workload, pace or cluster. */
+/** Returns the names of the suite's options that this cell does not inherit, because it chooses its own workload, pace or cluster. */
 function notInherited({ campaign, scenario, nemesis }: CellOptions): readonly string[] {
   if (nemesis === RISKS || nemesis === SAFE_RISKS) return CHOSEN_BY_RISKS
   if (campaign === true) return ['workload']

@@ -195,7 +195,7 @@ function combineSeed(attempts: readonly Made[], isDrawn: boolean): SeedResult {
   return {}
 }
 
-/** Returns the note for a run that the budget stopped. One that had recorded a violation has a verdict instead. */
+/** Returns the note for a run that the budget stopped. A run that had recorded a violation gets a verdict, and no such note. */
 function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
   const stopped = 'no verdict, because the budget stopped it'
   if (recorded === undefined) return repeat === undefined ? stopped : `${stopped}. To run it again: ${repeat}`

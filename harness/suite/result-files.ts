@@ -28,7 +28,7 @@ const REPORTS = {
   'code-quality.json': codeQualityReport,
 }
 
-/** The page of other commands is refused too, since it is the only index of their runs. */
+/** Matches each report if a suite wrote it. The index.html of other commands does not match, so a suite never replaces the index of their runs. */
 const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
   [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,
   [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> (suite|analysis)</,

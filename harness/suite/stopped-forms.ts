@@ -1,4 +1,4 @@
-/** The budget may stop a scenario among its forms. It then has no verdict, but a violation that it has recorded keeps the suite from passing. */
+/** The budget may stop a scenario before all its forms have run. It then has no verdict, but a violation that it recorded still fails the suite. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { compose } from '../../checkers/compose.ts'
@@ -30,7 +30,7 @@ export function requireNoViolation({ plans, finished, begun }: Stopped, { expect
   if (violated) throw withoutRetry(outOfTime(), `The attempt in ${displayPath(violated.folder)} has a violation`)
 }
 
-/** The scenario's own checks need its whole script, so only the checkers of the history can judge a part. */
+/** Runs the history checkers on an unfinished attempt. The scenario's own checks are left out, because they need the whole script. */
 function checkedSoFar(folder: string, plans: readonly PreparedAttempt[]): ReturnType<typeof compose> {
   const { scenario, form } = readAttemptSpec(folder)
   const plan = plans.find(({ spec }) => spec.scenario === scenario && spec.form === form)

@@ -10,7 +10,7 @@ const FORMER_OPTIONS = [
 export function addFormerOptions(command: Command): void {
   for (const { flags, present } of FORMER_OPTIONS.filter(({ commands }) => commands.includes(command.name()))) {
     const former = new Option(flags).hideHelp()
-    // The event makes the value count as one of the present option, also if that is given twice.
+    // Emit the present option's event, so that giving both names is noticed as a repeated option.
     const passOn = (value: string) => (command as Command & EventEmitter).emit(`option:${present}`, value)
     command.addOption(former).on(`option:${former.name()}`, passOn)
   }

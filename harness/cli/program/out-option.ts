@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { BESIDE_RUNS, OWN_PAGE, refuseForeignFiles, type Signatures } from '../../run/store/own-files.ts'
 
-/** The reports that a command writes beside its runs. A suite and a bundle have other files, and check them themselves. */
+/** The reports that each command writes beside its runs. `suite` and `bundle` are not listed, because they check their own files. */
 const REPORTS: { readonly [command: string]: Signatures } = {
   run: {},
   up: {},

@@ -10,7 +10,10 @@ export function addTableOptions(command: Command, place: Place): void {
     for (const each of flagsOf(name, helpIn?.[place])) command.addOption(each.helpGroup(heading))
 }
 
-/** The help shows only the flag that turns a default off. Its opposite comes first, so that neither counts as given by default. */
+/**
+ * Returns the flags of one option. A switch that is on by default gets `--no-NAME` and a hidden `--NAME`. The latter must come first, or Commander
+ * would default the option to true, and it would count as given.
+ */
 export function flagsOf(name: OptionName, help?: string): readonly Option[] {
   const { kind, help: usual }: OptionRow = OPTIONS[name]
   if (kind !== ON_BY_DEFAULT) return [flag(name, help)]

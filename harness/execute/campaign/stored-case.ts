@@ -99,7 +99,7 @@ export function keepCase(
   return { directory: store.directory, history: run.history, record: inside ? withInside(whole, inside) : whole }
 }
 
-/** The result of a case keeps the anomalies that its seed has always had. Its record also names a loss behind them. */
+/** The result of a case has only the anomalies at which its checkers stopped. Its record also names a loss behind them. */
 function withLossOfCase(
   { scenario, declared, results }: Pick<RunRecord, 'scenario' | 'declared' | 'results'>,
   history: History,

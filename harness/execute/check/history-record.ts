@@ -36,7 +36,7 @@ export function recordOfHistory(
   })
 }
 
-/** The substitutes for `linearizability` would add nothing, and would leave every file without final reads unknown. */
+/** Leaves out the weaker substitutes for `linearizability`. They would add nothing, and would make every file without final reads unknown. */
 function usualCheckers(): readonly string[] {
   return CHECKERS.flatMap(({ name }) => (FOR_WEAK_READS.includes(name) ? [] : name))
 }

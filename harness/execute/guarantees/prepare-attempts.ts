@@ -215,7 +215,8 @@ function choicesOf(
 }
 
 function toleratedBy(options: ScriptOptions): Pick<AttemptSpec, 'failsOnCrash' | 'known'> {
-  const [failsOnCrash, known] = [readOption(options, 'failOnCrash'), readOption(options, 'known')]
+  const failsOnCrash = readOption(options, 'failOnCrash')
+  const known = readOption(options, 'known')
   checkKnown({ ...options, known })
   return { ...(failsOnCrash !== undefined && { failsOnCrash }), ...(known && { known: onlyFindings(known) }) }
 }

@@ -104,7 +104,7 @@ export function judgeStall(stall: Stall | undefined, plan: AttemptSpec, history:
   return [unknownIfNoStall(result, stall.outage, history)]
 }
 
-/** Makes the result unknown if it has nothing but a stall that the recheck does not find. */
+/** Makes the result unknown if its only anomaly is a stall, and the recheck does not confirm that stall. */
 function unknownIfNoStall(result: CheckResult, outage: Stall['outage'], history: History): CheckResult {
   const isRefuted = result.anomalies.length === 1 && recheckStall(outage, history, [result])[0]?.opinion === 'disagrees'
   return isRefuted ? retracted(result) : result

@@ -40,7 +40,6 @@ function answerOf(completion: ClientOp | undefined): string {
   if (completion === undefined) return 'got no answer'
   const { type, f, value, error } = completion
   if (CLIENT_GAVE_UP.includes(error?.code ?? '')) return 'got no answer before its deadline'
-  // This sentence holds whether the node was killed or exited by itself.
   if (error?.code === 'connection-lost') return 'lost its connection before an answer came'
   if (type !== 'ok')
     return error === undefined ? 'ended with an error' : `ended with the error “${gist(error.message)}”`

@@ -63,7 +63,7 @@ export class Clients {
     }
   }
 
-  /** Replaces the idle clients of each node by one that has had no connection so far. */
+  /** Replaces the idle clients of each node with one newly opened client. */
   renewIdle(): void {
     for (const [node, idle] of this.#idle) {
       for (const client of idle.splice(0)) void this.#discard(client)

@@ -75,7 +75,7 @@ export class ConditionLog {
   }
 
   conclude(leaders: LeaderLog, endNs: number, exits: Conditions['exits'] = []): Conditions {
-    // In the simulator, the first cut of the epilogue may come at the very end of the history.
+    // A change at exactly `endNs` is left out, because in the simulator the epilogue's first cut may have the same time as the history's last op.
     const changes = this.#changes.filter(({ timeNs }) => timeNs < endNs).sort((a, b) => a.timeNs - b.timeNs)
     const harms = new Map<string, Harm>()
     const majorities: Majority[] = [{ timeNs: 0, nodes: this.#nodes }]

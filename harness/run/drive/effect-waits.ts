@@ -1,4 +1,7 @@
-/** Follows the inputs of the workload `eventually` whose effects are outstanding after a fault. */
+/**
+ * Makes the next fault wait for the inputs of the workload `eventually` that have had no effect yet. An input is "overtaken" once a read shows the
+ * effect of a later input, but not its own. The "aftermath" of a fault is the time until `JUST_HEALED_NS` after its heal.
+ */
 import { type WatchedInput, WorkWatch } from '../../../nemesis/interpreter/work-watch.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
 import { effectRulesOf } from '../../core/eventually.ts'
@@ -9,16 +12,17 @@ import type { Awaited, Standstill } from './standstill-watch.ts'
 /** An input that is sent this soon after a heal may still meet the fault's damage, such as a dead connection in a pool. */
 export const JUST_HEALED_NS = 1e9
 
-/** A short quiet time may be meant only for the end of a run, so a retry gets at least this long, unless the user gives a recovery time. */
+/** The least time that an application gets to retry an input, even if `quiet` is shorter. `--recovery-time` replaces it. */
 export const RETRY_MS = 10_000
 
 export class EffectWaits implements Awaited {
   readonly #work: WorkWatch
   readonly #mayLose: boolean
-  /** An input that later ones have overtaken gets the time after which the end of a run would call it lost. */
+  /** How long an overtaken input may wait. It is at least as long as the final reads would wait before they call it lost. */
   readonly #strandedNs: number
+  /** How long the application may go without any effect after a heal. */
   readonly #stuckNs: number
-  /** The last time at which an input from before the end of the aftermath showed its effect. */
+  /** The last time at which an input that was sent before the end of the aftermath showed its effect. */
   #movedNs = 0
   #outstanding = 0
   /** The time at which the first input that was sent after the last heal showed its effect. */
@@ -26,7 +30,7 @@ export class EffectWaits implements Awaited {
   #hasGivenUp = false
   /** The outstanding inputs that later ones have overtaken, each with the time at which a read first showed that. */
   readonly #overtaken = new Map<WatchedInput, number>()
-  /** An application that works out of order always has overtaken inputs, so one is awaited only once it is later than any other has been. */
+  /** The longest delay of an overtaken input so far. Some applications always work out of order, so faults wait only for longer delays. */
   #usualDelayNs = 0
 
   constructor({ settings, recoveryMs }: Scenario) {
@@ -61,7 +65,7 @@ export class EffectWaits implements Awaited {
     )
   }
 
-  /** One input that stays away decides the run, by its loss or by this finding, so no later fault waits for another. */
+  /** Once an input has used up its time, the run cannot pass: the input is either lost or stranded. So later faults no longer wait. */
   giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
     const work = this.#work
     const isStuck = work.newestShownNs < calmNs

@@ -1,4 +1,7 @@
-/** Requests cannot show that a node hangs if no client calls it, or if it refuses them as a follower. So ordeal asks whether it is ready. */
+/**
+ * Makes the next fault wait until all nodes pass their readiness check. Requests alone cannot show that a node hangs if no client calls it, or if it
+ * is a follower that always refuses them.
+ */
 import type { Host, Task } from '../../../nemesis/tasks/ask.ts'
 import type { ClientOp } from '../../core/history/op.ts'
 import { HELD_NS } from '../../core/outages/requests.ts'
@@ -11,10 +14,10 @@ export type ReadyWaitParts = {
   isReadyAtEnd(): boolean
 }
 
-/** The question that was asked in the period without faults which began at `calmNs`. */
+/** One readiness check of all nodes, made in the period without faults that began at `calmNs`. */
 type Question = { readonly calmNs: number; endedNs?: number; failure?: string | undefined }
 
-/** Once a node has used up its time, later questions only look whether a fault has cured it. */
+/** Once a node has used up the recovery time, later checks wait only this long, which is enough to see whether a fault has cured it. */
 const AGAIN_MS = 5_000
 
 export class ReadyWaits implements Awaited {
@@ -32,7 +35,7 @@ export class ReadyWaits implements Awaited {
     if (type === 'ok') this.#servedNs.set(node, time)
   }
 
-  /** Asks the nodes once after each heal, unless all of them soon serve a request. No fault may come while they are being asked. */
+  /** Checks the nodes once after each heal, unless all of them soon serve a request. The next fault waits until that check has ended. */
   isDue(nowNs: number, calmNs: number): boolean {
     const { host, recoveryMs } = this.#parts
     if (this.#question?.calmNs === calmNs) return this.#question.endedNs === undefined
@@ -45,7 +48,7 @@ export class ReadyWaits implements Awaited {
     return true
   }
 
-  /** A server that has crashed ends the question early, and is a finding of its own. */
+  /** Reports only a check that failed after the whole recovery time. It fails earlier if a server has crashed, which is reported elsewhere. */
   giveUp(nowNs: number, calmNs: number): readonly Standstill[] {
     const { recoveryMs, isReadyAtEnd } = this.#parts
     const { endedNs = 0, failure } = this.#question ?? {}

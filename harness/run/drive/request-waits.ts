@@ -1,4 +1,4 @@
-/** Follows for how long the writes, or the reads, have gone unserved: those of the whole cluster, of each node, and of each queue or topic. */
+/** Makes the next fault wait while writes, or reads, do not succeed. It tracks that for the whole cluster, each node, and each queue or topic. */
 import type { DeliveryProgress } from '../../contracts/progress.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { RECOVERY_MS } from '../../core/defaults.ts'
@@ -21,7 +21,7 @@ type Wait = {
   hasEnded?: true
 }
 type Scope = 'cluster' | 'nodes' | 'queues'
-/** These waits are too many for a system that works. It works again once no more than `spare` of them are left. */
+/** More open waits in one scope than a working system has. `spare` is how many are normal, such as those of followers that always refuse. */
 type Lack = { readonly scope: Scope; readonly waits: readonly (readonly [string, Wait])[]; readonly spare: number }
 
 export type RequestWaitParts = {
@@ -32,9 +32,9 @@ export type RequestWaitParts = {
   isMember(node: string): boolean
 }
 
-/** A system that keeps stopping and going on holds back a fault for this many recovery times at most. */
+/** A system that keeps stalling and resuming delays a fault by at most this many recovery times. */
 const RECOVERY_TIMES_MAX = 2
-/** Rare requests may pause for this many of their usual intervals, but for no more than this share of the recovery time. */
+/** At a low rate, clients still count as asking during a pause of this many usual intervals, up to this share of the recovery time. */
 const IDLE = { intervals: 10, share: 0.25 }
 
 export class RequestWaits implements Awaited {
@@ -47,7 +47,7 @@ export class RequestWaits implements Awaited {
   #hasWorked = false
   #requests = 0
   readonly #askedNodes = new Set<string>()
-  /** The longest wait of each scope that began and ended without a fault. A lock or a slow store makes that long. */
+  /** The longest wait of each scope that began and ended without a fault. It can be long for a lock or a slow store. */
   readonly #usualNs: Record<Scope, number> = { cluster: 0, nodes: 0, queues: 0 }
 
   constructor(of: Outage['of'], parts: RequestWaitParts) {
@@ -65,7 +65,7 @@ export class RequestWaits implements Awaited {
     const isAnswered = hasSucceeded(op)
     this.#askedNodes.add(node)
     if (op.type === 'invoke') this.#requests += 1
-    // An empty poll shows that its node answers, but not that messages flow. They need to do so only if they once did.
+    // An empty poll shows that its node answers, but not that messages flow. So it ends no wait of the cluster, unless no message has ever arrived.
     const isEmpty = op.type === 'ok' && (isIdle(op, this.#parts.workload) || this.#receives[f]?.(op.value) === false)
     this.#hasWorked ||= isAnswered && !isEmpty
     this.#note('cluster', ANY_NODE, op, isAnswered && !(isEmpty && this.#hasWorked), calmNs)

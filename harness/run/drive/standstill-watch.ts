@@ -1,7 +1,7 @@
 /**
- * A recovery counts only if the system achieves it alone, and ordeal's next fault could cure it. So this watch holds back the faults whose
- * times ordeal chooses, while something stands still. Whoever chose the time, it reports what stood still for the whole recovery time, and
- * resumed after a later fault. What never resumes is left to the closing phase and the checkers.
+ * A recovery counts only if the system achieves it alone, but ordeal's next fault, such as a kill, could cure a hang. So while something
+ * stands still, this watch holds back every fault whose time ordeal chooses. It reports whatever stood still for the whole recovery time
+ * and resumed only after a later fault, even if the user chose that fault's time. The closing phase and the checkers report what never resumes.
  *
  *     faults   [pause]                             [kill]
  *     writes   ..xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx.....
@@ -24,15 +24,15 @@ export type Standstill = {
 /** One kind of thing that can stand still. `calmNs` is the time since which no fault has been in force. */
 export type Awaited = {
   note?(op: ClientOp, calmNs: number | undefined): void
-  /** Returns true if something stands still, and may yet go on in its time. */
+  /** Returns true if something stands still, and its time to recover is not over yet. */
   isDue(nowNs: number, calmNs: number): boolean
-  /** Returns what has stood still for all its time, and no longer waits for that. */
+  /** Returns what has not recovered in its time, and stops waiting for it. It is called when the next fault begins. */
   giveUp?(nowNs: number, calmNs: number): readonly Standstill[]
 }
 
 type GivenUp = Standstill & { readonly atNs: number }
 
-/** A fault that waits asks again within this time. */
+/** A waiting fault calls `holdsBack` more often than this, so the status line shows the wait for this long after each call. */
 const SHOWN_NS = 250e6
 
 export class StandstillWatch {
@@ -40,7 +40,7 @@ export class StandstillWatch {
   readonly #awaited: readonly Awaited[]
   readonly #calm = new Calm()
   readonly #givenUp: GivenUp[] = []
-  /** The last fault that was injected. */
+  /** Describes the last fault that was injected, which may have ended a standstill. */
   #cure: string | undefined
   #isMain = false
   #heldNs = -Infinity

@@ -51,7 +51,7 @@ type Span = Pick<FaultSummary, 'type' | 'target' | 'nodes' | 'parameters' | 'cho
   readonly takesNodesOut: boolean
 }
 
-/** A fault that took out the node that led. */
+/** A fault that took out the leader. */
 type OnLeader = Span & { readonly leader: string }
 
 type Conclusion = {
@@ -184,7 +184,7 @@ function failoverDoubts(tried: Tried, spans: readonly Span[]): Doubt[] {
   return [noFailover(tried, aimed, advice)]
 }
 
-/** A plan may name the leader in many ways, so this looks at who led when each of its faults began. */
+/** Checks that a plan's faults on the leader caused a failover. A plan may name the leader in many ways, so this looks at who led at each fault. */
 function plannedFailovers(tried: Tried, spans: readonly Span[]): { doubts?: Doubt[]; notChecked?: string[] } {
   const { leaders = [], faultMs = PLANNED_FAILOVER_MS } = tried
   const plans = tried.plans?.plans ?? []
@@ -196,7 +196,7 @@ function plannedFailovers(tried: Tried, spans: readonly Span[]): { doubts?: Doub
     const seen = leaders.findLast(({ timeNs }) => timeNs <= span.injectedNs) ?? leaders[0]
     return seen && seen.timeNs <= span.toNs && silenced.includes(seen.leader) ? { ...span, leader: seen.leader } : []
   })
-  // A cut lists the nodes of both sides, although the larger side can still elect.
+  // A cut lists the nodes of both sides, but the larger side can still elect. So only the silenced nodes count as taken out.
   const outs = found.map(({ span, silenced }) => (silenced.length > 0 ? { ...span, nodes: silenced } : span))
   if (!missesFailover(tried, outs, aimed)) return {}
   const doubt = noFailover(tried, aimed, 'with a longer `for`, and begin them once the replicas are ready')
@@ -234,7 +234,8 @@ function longestOf(spans: readonly Span[]): number {
 }
 
 function noFailover({ scenario, isLeaderInferred }: Tried, aimed: readonly OnLeader[], advice: string): Doubt {
-  const [leader, out] = [aimed[0]?.leader, `was taken out for up to ${longestOf(aimed).toFixed(1)} s`]
+  const leader = aimed[0]?.leader
+  const out = `was taken out for up to ${longestOf(aimed).toFixed(1)} s`
   if (isLeaderInferred)
     return because(
       'no-failover',

@@ -1,4 +1,4 @@
-/** Explains a violation by the difference between the final reads of the old clients and those of the new ones. It changes no verdict. */
+/** Adds a likely cause to a violation if the final reads of the old clients and those of the new ones saw different data. It changes no verdict. */
 import { beforeEpilogue, phaseMarks } from '../../core/history/before-closing.ts'
 import type { History } from '../../core/history/history.ts'
 import { type KeyAccess, KeyAccesses } from '../../core/history/key-accesses.ts'
@@ -41,7 +41,8 @@ function splitIn(history: History): string | undefined {
 /** Returns a write from after the last fault that an old client read at the end, and that every new client missed. */
 function hiddenWrite(all: readonly KeyAccess[], { healed, old, renewed }: Ending): KeyAccess | undefined {
   const reads = all.filter(({ kind, call }) => kind === 'read' && call > old)
-  const [before, after] = [reads.filter(({ call }) => call < renewed), reads.filter(({ call }) => call > renewed)]
+  const before = reads.filter(({ call }) => call < renewed)
+  const after = reads.filter(({ call }) => call > renewed)
   // A change of unknown outcome may have replaced or removed the write between the two reads.
   const mayBeReplaced = all.some(
     (change) =>

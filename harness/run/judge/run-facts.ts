@@ -84,7 +84,10 @@ function factsFrom(declared: Declared, scenario: Scenario, workload: Workload, n
   }
 }
 
-/** `eventually` has rules of its own. A shipped system shows its writes once its replicas have caught up, so it needs no stated bound. */
+/**
+ * Returns how long the final reads must last before they prove a loss. `eventually` has its own rules for that. A shipped system needs no stated
+ * bound, because it shows all its writes once its replicas have caught up.
+ */
 function silenceOf({ defaults }: Declared, scenario: Scenario, workload: Workload): Pick<RunFacts, 'silenceMs'> {
   if (workload.options?.['quiet'] === undefined || workload.checkers.includes(EVENTUALLY)) return {}
   const silenceMs = silenceMsOf({ ...defaults, ...scenario.settings })

@@ -1,4 +1,7 @@
-/** Faults that overlap, and those at the user's times, wait for nothing. Under them, an outage may last for the recovery time. */
+/**
+ * Reports the standstills of a run. Overlapping faults and those at the user's own times do not wait for a recovery. So this also searches the
+ * history for an outage that outlasted the recovery time while a connected majority was running.
+ */
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { type History, nemesisOps } from '../../core/history/history.ts'
 import { isFaultChange, isFaultOp, isPhaseOp } from '../../core/history/op.ts'
@@ -14,9 +17,9 @@ import { leaderFactsOf } from './election-of.ts'
 export const STANDSTILLS = 'progress'
 
 export type SeenStandstills = {
-  /** What stood still between two faults, and went on only after a later one. */
+  /** The standstills that the live watches found between faults, and that ended only after a later fault. */
   readonly doubts: readonly (Doubt | undefined)[]
-  /** When the cluster had to serve. Without this, no outage counts. */
+  /** Says when a connected majority was running. Without it, the history is not searched for outages. */
   readonly conditions: Conditions | undefined
   readonly recoveryMs: number
 }
@@ -68,7 +71,7 @@ function longOutage(
   return { ...because('standstill', `${standstill}, although ${majority}${change}`), period: { fromNs, toNs } }
 }
 
-/** Where no node takes over, the cluster needs to serve only while it is whole. */
+/** Returns when the cluster had to serve. A system without failover has to serve only while all its nodes are connected. */
 function duties({ majorities }: Conditions, failsOver: boolean, nodes: number): Conditions['majorities'] {
   return failsOver ? majorities : majorities.map((each) => (each.nodes.length < nodes ? { ...each, nodes: [] } : each))
 }

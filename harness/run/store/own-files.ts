@@ -1,4 +1,4 @@
-/** Tells the files that ordeal has written from those of the user, so that no command replaces one of the latter. */
+/** Distinguishes the files that ordeal wrote from the user's files, so that no command overwrites a file of the user. */
 import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { constants, gunzipSync } from 'node:zlib'

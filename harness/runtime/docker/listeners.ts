@@ -1,4 +1,4 @@
-/** Shows the listening sockets and the processes of a server's container. Its helper shares the network, and the engine lists the processes. */
+/** Lists the listening sockets and the processes of a server's container. The sockets are read in its helper, which shares its network. */
 import type Docker from 'dockerode'
 import { type Listener, listeningIn, type NodeProcesses } from '../host/inner-restarts.ts'
 import { KeptExec } from './kept-exec.ts'
@@ -6,17 +6,17 @@ import type { DockerNode } from './node.ts'
 
 type Listed = { readonly Titles: readonly string[]; readonly Processes: readonly (readonly string[])[] }
 
-/** Each look makes the kernel walk its whole table of connections. */
+/** The sockets are polled only this often, because each poll makes the kernel walk its whole table of connections. */
 const LOOK_MS = 1_000
 const SCRIPT = `while read -r; do grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6; echo end; done`
 
-/** Clients call `port`. On a node without clients, every port counts. */
+/** Watches `port`, which the clients call. On a node without clients, it watches every port. */
 export function listenerOf(
   node: Pick<DockerNode, 'name' | 'server' | 'helper' | 'clients'>,
   port: number,
   stopped: AbortSignal,
 ): Listener {
-  // The channel of the faults is not used, so that no look can delay one.
+  // This has its own exec instead of the helper's channel, so that a poll never delays a fault.
   const exec = new KeptExec(node.helper, ['bash', '-c', SCRIPT])
   stopped.addEventListener('abort', () => void exec.close())
   const request = { line: '', name: 'sockets', takes: () => true, isLast: (text: string) => text === 'end' }

@@ -1,4 +1,4 @@
-/** Finds the secrets in the files that a server is given, so that they are hidden wherever it prints them. */
+/** Finds the secrets in a server's mounted files, so that they are hidden wherever it prints them. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { noteFound, noteSecret } from '../../core/hide-secrets.ts'
@@ -11,7 +11,7 @@ type Mount = { readonly source?: string | undefined; readonly target?: string | 
 
 /** A file larger than this is assumed to be neither a password nor a configuration. */
 const FILE_BYTES_MAX = 65_536
-/** A mounted folder may be a whole project or a server's data, so only this many of its entries are looked at, the highest first. */
+/** A mounted folder may be a whole project or a server's data, so only about this many entries are searched, breadth first. */
 const ENTRIES_MAX = 300
 const NOT_SEARCHED = /^(node_modules|\.git|runs)$/
 const CODE = /\.([cm]?[jt]s|py|rb|go|java|php|exs?|rs)$/
@@ -20,7 +20,7 @@ const PRIVATE_KEY = /(?<=-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^-]+/g
 /** Matches a user's password in the ACL of Redis. */
 const IN_ACL = /(?<=^user .{0,999} >)\S+/gm
 
-/** Returns the text of a small file, or else nothing. Whoever needs the file reports that it cannot be read. */
+/** Returns the text of a small file, and otherwise an empty string. An unreadable file is reported by the code that needs it, and not here. */
 export function textOf(file: string, bytesMax: number = FILE_BYTES_MAX): string {
   try {
     const stats = statSync(file)
@@ -41,7 +41,7 @@ export function noteMounts(mounts: readonly Mount[], variables: Variables): void
   }
 }
 
-/** A variable such as DB_PASSWORD_FILE names a file that holds nothing but the secret. `here` says where this machine has that file. */
+/** A variable such as DB_PASSWORD_FILE names a file that holds nothing but the secret. `here` maps that path to the one on this machine. */
 export function noteNamedFiles(variables: Variables, here: (path: string) => string = (path) => path): void {
   for (const [name, path] of Object.entries(variables)) {
     const [, ofSecret] = /^(.+)_(?:FILE|PATH)$/i.exec(name) ?? []

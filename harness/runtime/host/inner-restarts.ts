@@ -1,7 +1,7 @@
 /**
- * Finds the deaths of a server that a supervisor inside its node hides, such as a shell's loop or supervisord. The evidence has two
- * parts: a port has lost all its listening sockets and got a new one, and a program has lost all its processes and got a new one.
- * Workers that are forked anew inherit the socket, and a server that only reopens its port keeps its process, so neither counts.
+ * Finds the deaths of a server that a supervisor inside its node hides by restarting it, such as a shell loop or supervisord. A restart needs two
+ * pieces of evidence: all listening sockets of a port were replaced, and so were all processes of a program. Neither is enough alone, because a
+ * server may reopen its port, or fork new workers that inherit the socket.
  */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { until } from '../../contracts/until.ts'
@@ -27,7 +27,7 @@ export type Listener = {
 
 type Known = NodeProcesses & { readonly inodes: ReadonlySet<string>; goneMs?: number | undefined }
 
-/** A slow first look may delay the run by this much. */
+/** The run waits at most this long for the first poll of the nodes. */
 const FIRST_LOOK_MS = 2_000
 
 /** Adds the restarts inside the nodes to the cluster's exits and starts. The servers must be ready, since some restart while they set up. */
@@ -61,7 +61,7 @@ export async function withInnerRestarts(
   return { ...cluster, watch }
 }
 
-/** Updates what is known about each port. If the server was replaced, it returns when its socket was first missed. */
+/** Updates what is known about each port. If the server was restarted, it returns the time at which its old socket was first found missing. */
 async function findRestart(listener: Listener, known: Map<number, Known>): Promise<number | undefined> {
   const sockets = await listener.sockets()
   for (const before of known.values()) {
@@ -70,7 +70,7 @@ async function findRestart(listener: Listener, known: Map<number, Known>): Promi
   }
   const fresh = sockets.filter(({ port, inode }) => known.get(port)?.inodes.has(inode) !== true)
   if (fresh.length === 0) return undefined
-  // An engine that cannot list processes is asked only once for each socket.
+  // If the engine cannot list processes, the socket is still recorded, so that the next poll does not ask again.
   const now = await listener.processes(sockets).catch(() => ({ life: '', processes: [] }))
   const replaced = fresh
     .map(({ port }) => known.get(port))

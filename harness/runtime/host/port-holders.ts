@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { type Listener, type ListeningSocket, listeningIn } from './inner-restarts.ts'
 import { haveEnded, holdersOf } from './process-tree.ts'
 
-/** `leader` leads the node's session, if ordeal has started it. `life` is undefined while the node is known to be down. */
+/** `leader` returns the pid of the node's session leader, if ordeal started it. `life` changes with each start, and is undefined while it is down. */
 type LocalPort = {
   readonly name: string
   readonly port: number
@@ -28,7 +28,7 @@ export function portHolders({ name, port, life, leader }: LocalPort): readonly L
     everyMs: LOOK_MS,
     async sockets() {
       if (life() === undefined) return []
-      // The kernel needs milliseconds to write its tables, so they are read only when a holder has ended.
+      // Reading /proc/net/tcp takes milliseconds, so it is read again only after a process that held the port has ended.
       if (holders.length > 0 && holders.every((pid) => !haveEnded([pid]))) return sockets
       sockets = await listeningHere(port)
       holders = holders.filter((pid) => !haveEnded([pid]))

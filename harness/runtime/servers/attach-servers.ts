@@ -158,7 +158,7 @@ class Processes implements AsyncPorts {
   async #kill(name: string): Promise<void> {
     if (this.#killed.has(name)) return
     const start = async () => {
-      await this.#states.stateOf(name) // A server may take longer to end than its kill has waited.
+      await this.#states.stateOf(name) // Record the exit first, in case the server ended only after the kill stopped waiting.
       await this.#run('start', name)
       this.#killed.delete(name)
     }

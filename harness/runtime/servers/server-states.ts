@@ -1,7 +1,7 @@
 /**
- * Finds out whether servers outside containers run, and reports their starts and exits to the triggers of a plan. Only
- * their ports can be observed, so a server starts when its port opens, and exits when its port refuses connections. Some servers,
- * such as MySQL, block a host that opens many connections and says nothing, so an open port is polled only if a watcher cannot wait.
+ * Finds out whether servers outside containers run, and reports their starts and exits to the triggers of a plan. Only their ports can be observed,
+ * so a server starts when its port opens, and exits when its port refuses connections. Some servers, such as MySQL, block a host that opens many
+ * connections without sending anything. So an open port is polled only if a watcher needs an exit's exact time.
  */
 import type { NodeAddress } from '../../contracts/container-system.ts'
 import { until } from '../../contracts/until.ts'
@@ -12,7 +12,7 @@ import { takesConnections } from '../takes-connections.ts'
 
 const CONNECT_MS = 1_000
 const POLL_MS = 100
-/** Calls that fail for this long are more than a few conflicts. */
+/** If all calls to a server fail for this long, the cause may be an exit, and not just a few conflicts. */
 const FAILING_MS = 500
 
 type Change = 'start' | 'exit'
@@ -24,7 +24,7 @@ export class ServerStates {
   /** Whether each server last started or exited, and which port probe last confirmed that. A server without an entry is running. */
   readonly #latest = new Map<string, { readonly change: Change; readonly probe: number }>()
   readonly #starts = new Map<string, number>()
-  /** Since when no call to a server has succeeded. It is Infinity once that has led to a look at the port. */
+  /** For each server, the time since which all its calls have failed. It is set to Infinity once the port was checked because of that. */
   readonly #failingMs = new Map<string, number>()
   #probes = 0
   #pollsOpenPorts = false
@@ -54,12 +54,12 @@ export class ServerStates {
     return failure === undefined ? 'running' : 'dead'
   }
 
-  /** Looks at a server that no kill has hit, so that an exit of its own is not taken for the work of the next kill. */
+  /** Checks whether a server that ordeal has not killed is still running. Otherwise the next kill would seem to have caused an earlier exit. */
   lookForExit(name: string): Promise<unknown> {
     return this.stateOf(name, { isFoundLate: true })
   }
 
-  /** Looks at the port once whenever the calls to a server that no kill has hit keep failing, so that an exit gets about its true time. */
+  /** Checks the port once if the calls to a server that ordeal has not killed keep failing. An exit is then found soon after it happened. */
   noteCall(name: string, hasSucceeded: boolean): void {
     const sinceMs = this.#failingMs.get(name) ?? performance.now()
     const isDue = !hasSucceeded && performance.now() - sinceMs >= FAILING_MS

@@ -81,7 +81,7 @@ async function gatewayOf(docker: Docker, networkId: string): Promise<string> {
   )
 }
 
-/** Notes the secrets of the containers before a run stores its commands, which may have them too. */
+/** Notes the containers' secrets. That must happen before a run stores its commands, which may contain the same secrets. */
 export async function noteSecretsOfContainers(docker: Docker, containers: readonly string[]): Promise<void> {
   await inspectAll(docker, containers)
 }

@@ -27,7 +27,7 @@ const WATCH_MS = 250
 /** When a server exits, its clock helper dies before Docker reports the exit, so Docker is polled up to this many times. */
 const EXIT_LOOKS = 15
 const LOOK_MS = 100
-/** At the end of a skew, the times of this many log lines are compared with it. */
+/** When a skew ends, this many of the latest log lines are read, to see whether their timestamps show the skew. */
 const DATED_LINES = 1_000
 
 export class NodeClock {
@@ -41,7 +41,7 @@ export class NodeClock {
   readonly #kind: HelperKind
   readonly #turns = new InTurn()
   readonly #logged = new LoggedTimes()
-  /** The readings of the log, which must not delay a fault. It is absent until the first fault. */
+  /** The pending reads of the log. They run in the background, so that they delay no fault. It is undefined until the first fault. */
   #logReadings: Promise<unknown> | undefined
   #helper: Docker.Container | undefined
   #program: ClockProgram | undefined
@@ -88,15 +88,16 @@ export class NodeClock {
     return this.#readings(this.#program?.set([...this.skews.values()], this.ratePpm, jumpUs))
   }
 
-  /** Forgets a skew, which the next `set` ends. */
+  /** Removes a skew. The server's clock changes at the next call of `set`. */
   forget(fault: number): void {
-    const [skew, endUs] = [this.skews.get(fault), this.nowUs]
-    // Another skew may have cancelled this one.
+    const skew = this.skews.get(fault)
+    const endUs = this.nowUs
+    // Overlapping skews may cancel each other out, so the log is judged only under a single one.
     if (skew && this.skews.size === 1) this.#readLog((lines) => this.#logged.noteSkewed(lines, skew, endUs))
     this.skews.delete(fault)
   }
 
-  /** Resolves with the evidence, if the server has read the true time under its faults. */
+  /** Resolves with a sentence if there is evidence that the clock faults did not affect the server, and otherwise with undefined. */
   async whyUnaffected(): Promise<string | undefined> {
     if (this.#logReadings === undefined) return undefined
     const { name } = this.#node

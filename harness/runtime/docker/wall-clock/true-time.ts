@@ -1,4 +1,4 @@
-/** Looks for evidence that a server reads the true time in spite of the patch, as it does if it asks the kernel by a system call. */
+/** Looks for evidence that a clock fault did not affect a server. Faults patch the vDSO, so a program that makes system calls reads the true time. */
 import type Docker from 'dockerode'
 import { offsetAt, type SkewSince } from '../../../core/faults/wall-skew.ts'
 import { execIn } from '../exec.ts'
@@ -10,7 +10,7 @@ const DAY_MS = 86_400_000
 const ZONE_STEP_MS = 900_000
 /** A line may show whole seconds, and reach the engine late. */
 const TOLERANCE_MS = 2_000
-/** A line from this early in a fault may have been dated before it. */
+/** Lines from this early in a fault are ignored, because the server may have read the time before the fault began. */
 const SETTLE_MS = 500
 /** A restarted server reads the true time briefly, so lines with the true time must span this long. */
 const SPAN_MS = 1_000
@@ -18,8 +18,8 @@ const SPAN_MS = 1_000
 const OWN_TIME = /^.{0,40}?(?<![\d:])(?:(\d\d):(\d\d):(\d\d)|(\d{10})(?:\d{3})?)(?!\d)/
 
 /**
- * Prints the programs that listen on a TCP port and cannot find the patched functions: they load no library, and lack the functions'
- * names. A packed program hides those names.
+ * Prints the programs that listen on a TCP port and cannot use the vDSO: they load no shared library, and do not contain the name of its clock
+ * function. Programs that were packed with UPX are skipped, because packing hides that name.
  */
 const STATIC_SERVERS = `for p in /proc/[0-9]*; do
   grep -q '\\.so' $p/maps && continue
@@ -28,7 +28,7 @@ const STATIC_SERVERS = `for p in /proc/[0-9]*; do
   [ $? = 1 ] && cat $p/comm
 done 2> /dev/null`
 
-/** `helper` must share the processes of the server. */
+/** Returns the name of such a program, if there is one. `helper` must share the server's PID namespace. */
 export async function programWithoutVdso(helper: Docker.Container): Promise<string | undefined> {
   const { stdout } = await execIn(helper, ['bash', '-c', STATIC_SERVERS])
   return stdout.split('\n')[0] || undefined
@@ -48,7 +48,7 @@ export class LoggedTimes {
   /** Learns the server's time zone from lines that precede all skews. */
   noteUnskewed(lines: readonly string[]): void {
     const aheadMs = lines.flatMap(datedLine).at(-1)?.aheadMs ?? 0
-    // Without the rounding, the time since the server's start would pass for the true time in an odd zone.
+    // Round to a real time zone. Otherwise a server that logs its uptime would seem to log the true time in some odd zone.
     this.#zoneMs = Math.round(aheadMs / ZONE_STEP_MS) * ZONE_STEP_MS
   }
 
@@ -73,7 +73,7 @@ function datedLine(line: string): readonly Dated[] {
   return [{ stampMs, aheadMs: Number(shown) * 1_000 - stampMs }]
 }
 
-/** Returns how far apart two times of day are, whose dates differ by this much. */
+/** Returns the distance between two times of day, given the difference between them. Whole days are ignored. */
 function distanceInDay(differenceMs: number): number {
   const inDay = Math.abs(differenceMs) % DAY_MS
   return Math.min(inDay, DAY_MS - inDay)
