@@ -166,14 +166,14 @@ function needsOf(
   return { functions: Object.keys(workload.schema), queues: workload.queues, families, ports, wantsBriefLogs }
 }
 
-type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>
+type Faults = Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule' | 'repeatedFaults'>
 
 /**
  * Returns the faults of the run, or throws UsageError if the engine cannot inject one. A family that this kind of cluster never has
  * is left out of a random schedule. A plan that needs one is rejected, because its remaining steps would test something else.
  */
 function chooseFaults(run: PreparedRun, { plans, families: planned, triggers }: Rehearsed, refusals: Refusals): Faults {
-  const { scenario, system, faultPlans = [], schedule } = run
+  const { scenario, system, faultPlans = [], schedule, repeatedFaults } = run
   // If the container engine cannot inject some fault, dry-run the plans, so that the error names the plan step that needs it.
   if (Object.keys(refusals).length > 0) rehearsePlans({ ...run, refusals }, faultPlans)
   const refused = refusedByEngine(run, refusals)
@@ -188,6 +188,7 @@ function chooseFaults(run: PreparedRun, { plans, families: planned, triggers }: 
     leftOut: [...leftOut, ...(run.leftOut ?? [])],
     ...(faultPlans.length > 0 && { plans: { plans, triggers } }),
     ...(schedule && { schedule: possiblePart(schedule, families) }),
+    ...(repeatedFaults && { repeatedFaults }),
   }
 }
 

@@ -12,6 +12,7 @@ import { SCHEDULE_FILE, SCRIPT_FILE, storedKind } from '../run/store/store.ts'
 import { type ChangeContext, prepareChangedRun } from '../scenario/prepare-changed-run.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
+import { faultsThatCame } from '../scenario/stored-schedule.ts'
 import { partsOf } from './campaign/campaign-parts.ts'
 import { keepCase, readCase } from './campaign/stored-case.ts'
 import type { FinishedRun } from './finished-run.ts'
@@ -38,7 +39,7 @@ export async function prepareRepetition(
     const prepared = await prepareStoredRun(path, trust.trustPlugins, trust.onMessage)
     if (prepared.schedule)
       trust.onMessage(`the faults of ${join(path, SCHEDULE_FILE)} run, which are not those that the seed draws`)
-    return { kind: 'run', prepared }
+    return { kind: 'run', prepared: { ...prepared, repeatedFaults: faultsThatCame(path) } }
   }
   const stored = openStored(path)
   if (stored.kind === 'attempt') {

@@ -93,6 +93,7 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   families: 1,
   plans: 1,
   schedule: 1,
+  repeatedFaults: 1,
   familyFiles: 1,
   runtime: 1,
   store: 1,

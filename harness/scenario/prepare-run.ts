@@ -28,6 +28,8 @@ export type PreparedRun = ResolvedScenario &
     readonly faultPlans?: readonly FaultPlan[]
     /** The random faults to execute in place of those that the seed draws. */
     readonly schedule?: Schedule
+    /** The ids of the faults that came in the stored run which this one repeats. */
+    readonly repeatedFaults?: readonly number[]
     /** If true, a real run saves the seconds that it takes to compare the servers' final states and to list their packages. */
     readonly skipsSlowEvidence?: boolean
     /** Sentences on the faults that `all` or the defaults would have had on another engine, or in a longer run. */

@@ -59,6 +59,17 @@ export function scenarioWith(schedule: Schedule, scenario: Scenario): Scenario {
   return { ...obeyed, storedSchedule: true }
 }
 
+/** Returns the ids of the faults that came in a stored run, or none if its record is damaged or its scenario was edited. */
+export function faultsThatCame(path: string): readonly number[] {
+  try {
+    const { scenario, record } = readRun(path)
+    return isDeepStrictEqual(record?.scenario, scenario) ? (record?.faults.map(({ fault }) => fault) ?? []) : []
+  } catch (error) {
+    if (error instanceof HarnessError) return []
+    throw error
+  }
+}
+
 /** Returns the random faults that the run's seed gives, as schedule.json would hold them. */
 export function scheduleDrawnBy(run: ResolvedScenario): Schedule {
   const { families } = possibleFamilies(run.scenario, run.system, run.families)

@@ -107,8 +107,7 @@ describe('a stored folder', () => {
     expect([exitCode, JSON.parse(schedule)]).toEqual([example.exitCode, JSON.parse(example.files['schedule.json'])])
     const faultsOf = (record) => JSON.parse(record).faults.map(({ type, target }) => ({ type, target }))
     const [repeated, stored] = [faultsOf(stdout), faultsOf(example.files['record.json'])]
-    // Faults wait for the system, so the last one may come too late for the run's time.
-    expect([stored, stored.slice(0, Math.max(1, stored.length - 1))]).toContainEqual(repeated)
+    expect(repeated).toEqual(stored)
   })
 
   it.each(ofKinds('case'))('replays with the same verdict: $name of $release', async (example) => {

@@ -37,6 +37,8 @@ export type ActorParts = ScheduleParts &
   EarlyEndParts & {
     /** The fault plans, and the events that they wait for, as found by a dry run. */
     readonly plans?: { readonly plans: readonly FaultPlan[]; readonly triggers: readonly Trigger[] }
+    /** The ids of the faults that came in the stored run which this one repeats. They come again, even after `--time`. */
+    readonly repeatedFaults?: readonly number[]
   }
 
 export type Actors = {
@@ -157,7 +159,7 @@ function faultsOf(parts: ActorParts & OnServers & Pick<StandstillWatch, 'holdsBa
   const plans = given.length === 0 ? undefined : runnerOf(parts, host)
   const plannedEndNs = () => plans?.endNs ?? scenario.timeMs * 1e6
   const drawFor: DrawFor = (other) => scheduleOf({ ...parts, scenario: other, schedule: undefined })
-  const overtime = waits ? new Overtime(scenario, schedule, drawFor, plannedEndNs) : undefined
+  const overtime = waits ? new Overtime(scenario, schedule, drawFor, plannedEndNs, parts.repeatedFaults) : undefined
   const startPlans = () => plans?.start(bodies, triggers)
   return { schedule: overtime?.schedule ?? schedule, waits, plans, startPlans, plannedEndNs, overtime, holdsBack }
 }

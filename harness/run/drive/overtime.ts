@@ -1,6 +1,6 @@
 /**
  * Lets a run go on until each requested fault has come. Spare faults follow the drawn ones, each of them alone, and a spare is
- * injected only if its request is still open.
+ * injected only if its request is still open. A run that repeats a stored one also goes on for each fault that came in that run.
  *
  *     drawn      ..[kill:leader]..[partition]..[kill:all]..[kill]..|
  *     executed   ..[kill:leader          ]........[partition       | ]....[kill:all]
@@ -29,6 +29,8 @@ export class Overtime {
   readonly #scenario: Scenario
   readonly #plannedEndNs: () => number
   readonly #spares = new Map<number, NemesisRequest>()
+  /** The ids of the drawn faults that came in the stored run, and have not come in this one yet. */
+  readonly #owed: Set<number>
   /** The run gives up if no fault has begun or ended for this long. */
   readonly #timeoutNs: number
   #open: readonly NemesisRequest[]
@@ -38,11 +40,18 @@ export class Overtime {
   /** The time for which faults have waited for recoveries. */
   #postponedNs = 0
 
-  constructor(scenario: Scenario, drawn: Schedule, drawFor: DrawFor, plannedEndNs: () => number) {
+  constructor(
+    scenario: Scenario,
+    drawn: Schedule,
+    drawFor: DrawFor,
+    plannedEndNs: () => number,
+    repeatedFaults: readonly number[] = [],
+  ) {
     const { nemeses, quietTime, recoveryMs = 0 } = scenario
     this.schedule = [...drawn]
     this.#scenario = scenario
     this.#plannedEndNs = plannedEndNs
+    this.#owed = new Set(drawn.map(({ id }) => id)).intersection(new Set(repeatedFaults))
     // A family that the cluster cannot have was never drawn.
     this.#open = nemeses.filter(({ family }) => drawn.some(({ fault }) => fault.type === family))
     const models = this.#open.flatMap((request) => {
@@ -67,6 +76,7 @@ export class Overtime {
     if (!isFaultOp(op)) return
     this.#lastActionNs = op.time
     this.hasUsedSpare ||= this.#spares.has(op.value.fault)
+    if (this.#owed.delete(op.value.fault)) this.#lastFulfilledNs = op.time
     if (op.value.phase !== 'verified') return
     const open = this.#open.filter((request) => !fulfils({ type: op.f, target: op.value.target }, request))
     if (open.length < this.#open.length) [this.#open, this.#lastFulfilledNs] = [open, op.time]
@@ -75,7 +85,8 @@ export class Overtime {
   /** Returns true if this fault of the schedule should still be injected. */
   wants({ id }: PlannedFault, timeNs: number): boolean {
     const request = this.#spares.get(id)
-    return request === undefined ? timeNs < this.#plannedEndNs() : this.#open.includes(request)
+    if (request !== undefined) return this.#open.includes(request)
+    return timeNs < this.#plannedEndNs() || this.#owed.has(id)
   }
 
   /** Notes that the next fault still waits for a recovery. That wait has its own limit, so it does not use up the overtime. */
@@ -95,7 +106,7 @@ export class Overtime {
    */
   get endNs(): number {
     const plannedNs = this.#plannedEndNs()
-    if (this.#open.length === 0 && this.#lastFulfilledNs < plannedNs) return plannedNs
+    if (this.#open.length === 0 && this.#owed.size === 0 && this.#lastFulfilledNs < plannedNs) return plannedNs
     const overNs = Math.min(this.#finishedNs, this.#lastActionNs + this.#timeoutNs)
     const allowedNs = overtimeMs(this.#scenario.timeMs) * 1e6 + Math.ceil(this.#postponedNs / 1e9) * 1e9
     return overNs <= plannedNs ? plannedNs : Math.min(nextTick(overNs), plannedNs + allowedNs)
@@ -110,7 +121,7 @@ export class Overtime {
   awaitedAt(timeNs: number): string | undefined {
     if (timeNs < this.#plannedEndNs() || timeNs >= this.endNs) return undefined
     const [first, ...others] = this.missing
-    if (first === undefined) return 'the last fault to end'
+    if (first === undefined) return this.#owed.size > 0 ? 'the last faults of the stored run' : 'the last fault to end'
     return `the fault ${first}${others.length === 0 ? '' : ` and ${others.length} more`}`
   }
 }

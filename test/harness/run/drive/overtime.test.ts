@@ -87,6 +87,16 @@ describe('a real run', () => {
     expect(plan).toMatch(/^drawn: .*kill:all.*was: all/ms)
   })
 
+  it('goes on for each fault that came in the stored run that it repeats, but for no other', async () => {
+    const targets = ['one', 'one', 'one', 'one', 'one']
+    const { lines, came } = await runWith('kill:one', targets, {
+      options: { time: '2500ms' },
+      repeatedFaults: [0, 1, 2],
+    })
+    expect(came).toHaveLength(3)
+    expect(lines).toContainEqual(expect.stringContaining('waiting for the last faults of the stored run'))
+  })
+
   it('injects a requested target that was never drawn', async () => {
     expect(await runWith(BOTH, ['one', 'one'])).toMatchObject({ verdict: 'valid', came: ['one', 'one', 'all'] })
   })
