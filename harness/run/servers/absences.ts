@@ -1,18 +1,21 @@
-/** Remembers when nodes were away from each other. Only then may a service exit, and leave the rest to its restart policy. */
+/** Remembers when nodes were away from each other. Only then may a service log a lost connection, or exit and rely on its restart policy. */
 import { knownFamily } from '../../../nemesis/index.ts'
 import type { PortName, PortStep } from '../../contracts/ports.ts'
+import type { FaultPhaseValue } from '../../core/history/op.ts'
 import { AFTERMATH_NS } from '../../core/results/exits.ts'
 import { type ActionTimes, type Life, SURVIVED_NS } from './causes.ts'
 
 /**
- * `nodes` has one node, or both ends of a link. With `isStall`, the node itself may have lost its sessions with all others, as after
- * a pause.
+ * `nodes` has one node, or both ends of a link. It is empty if all that is known is that connections may have broken. With `isStall`, the
+ * node itself may have lost its sessions with all others, as after a pause.
  */
 export type AwayPeriod = {
   readonly nodes: readonly string[]
   readonly fromNs: number
   toNs: number
   readonly isStall?: boolean
+  readonly isDead?: true
+  readonly failsFiles?: boolean
 }
 
 /** What one service needs, and how ordeal can tell that it has that again. */
@@ -31,9 +34,10 @@ const BRIEF: readonly PortName[] = ['resets', 'inside', 'admin', 'shutdown']
 const LASTING: readonly string[] = ['pause', 'hold', 'squeeze', 'set', 'jump', 'drop', 'slow', 'fill']
 
 export class Absences {
+  readonly all: AwayPeriod[] = []
   readonly #nodes: readonly string[]
-  readonly #all: AwayPeriod[] = []
   readonly #inForce = new Map<string, readonly AwayPeriod[]>()
+  readonly #dueNs = new Map<number, number>()
 
   constructor(nodes: readonly string[]) {
     this.#nodes = nodes
@@ -47,32 +51,40 @@ export class Absences {
       fromNs: beganNs,
       toNs,
       isStall,
+      failsFiles: toNs === Infinity && step.port === 'disk' && /^(fail|fill)/.test(step.do),
     })
     const places = this.#placesOf(step)
-    if (isKill || BRIEF.includes(step.port)) {
-      this.#all.push(...places.map((nodes) => absenceOf(nodes, doneNs)))
-      return
-    }
+    const isBrief = isKill || BRIEF.includes(step.port)
+    this.all.push(...[[], ...(isBrief ? places : [])].map((nodes) => absenceOf(nodes, doneNs)))
+    if (isBrief) return
     // A step without a fault's number is undone node by node.
     const parts = 'fault' in step ? [[step.fault, places] as const] : places.map((nodes) => [nodes, [nodes]] as const)
     for (const [part, hit] of parts) {
       const id = `${step.port} ${part}`
-      const earlier = this.#inForce.get(id) ?? []
-      for (const absence of earlier) absence.toNs = doneNs
       // A user's fault runs one command to begin, and another to heal.
       const begins =
-        step.port === 'exec' ? earlier.length === 0 : LASTING.includes(step.do) || step.do.startsWith('fail')
-      const begun = begins ? hit.map((nodes) => absenceOf(nodes, Infinity)) : []
-      this.#inForce.set(id, begun)
-      this.#all.push(...begun)
+        step.port === 'exec' ? !this.#inForce.get(id)?.length : LASTING.includes(step.do) || step.do.startsWith('fail')
+      this.#replace(id, doneNs, begins ? hit.map((nodes) => absenceOf(nodes, Infinity)) : [])
     }
   }
 
-  /** Returns true if something that the service needs was away near the end of this life. `downs` are the times of dead servers. */
-  explain(life: Life, needs: Needs, downs: readonly AwayPeriod[]): boolean {
-    // Two services that die together must not excuse each other.
-    const earlier = downs.filter(({ fromNs }) => fromNs < life.exitNs)
-    return wasAnyAway([...this.#all, ...earlier], life, needs)
+  /** Returns when the fault was due, because it may act before it is recorded as applied. */
+  noteFault({ fault, phase }: FaultPhaseValue, timeNs: number): number {
+    if (phase === 'planned') this.#dueNs.set(fault, timeNs)
+    const fromNs = this.#dueNs.get(fault) ?? timeNs
+    if (phase === 'applied') this.#replace(`fault ${fault}`, timeNs, [{ nodes: [], fromNs, toNs: Infinity }])
+    if (phase === 'healed') this.#replace(`fault ${fault}`, timeNs, [])
+    return fromNs
+  }
+
+  noteServer(node: string, state: 'dead' | 'ready', fromNs: number): void {
+    this.#replace(node, fromNs, state === 'dead' ? [{ nodes: [node], fromNs, toNs: Infinity, isDead: true }] : [])
+  }
+
+  #replace(id: string, timeNs: number, begun: readonly AwayPeriod[]): void {
+    for (const period of this.#inForce.get(id) ?? []) period.toNs = timeNs
+    this.#inForce.set(id, begun)
+    this.all.push(...begun)
   }
 
   #placesOf(step: PortStep): readonly (readonly string[])[] {
@@ -94,7 +106,7 @@ export function endsProcesses(type: string): boolean {
 export function wasAnyAway(periods: readonly AwayPeriod[], life: Life, needs: Needs): boolean {
   const { node, needed } = needs
   const matters = ({ nodes, isStall }: AwayPeriod): boolean =>
-    nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
+    nodes.length > 0 && nodes.every((each) => needed.includes(each) || (each === node && (isStall || nodes.length > 1)))
   return needed.length > 0 && periods.some((period) => matters(period) && isNear(period, life, needs))
 }
 
@@ -102,8 +114,10 @@ export function wasAnyAway(periods: readonly AwayPeriod[], life: Life, needs: Ne
  * A running service may notice a broken connection only when it next uses it. One that started after the absence has no such
  * connection, so it is excused only until there is a sign that the other node serves.
  */
-function isNear({ nodes, fromNs, toNs }: AwayPeriod, life: Life, { called, hasConsumers }: Needs): boolean {
+function isNear({ nodes, fromNs, toNs, isDead }: AwayPeriod, life: Life, { called, hasConsumers }: Needs): boolean {
   const { startNs, exitNs, reportedNs, servedNs = -Infinity } = life
+  // Two services that die together must not excuse each other.
+  if (isDead && fromNs >= exitNs) return false
   if (fromNs > reportedNs || exitNs > toNs + AFTERMATH_NS) return false
   const isNew = startNs > toNs
   if (isNew && nodes.every((node) => called.includes(node))) return false

@@ -1,8 +1,9 @@
 /** Remembers what ordeal did to a cluster, and says whether that explains an error in a node's log by its kind and its time. */
 import type { PortStep } from '../../contracts/ports.ts'
 import type { ErrorKind } from '../../core/crashes/expected.ts'
-import { type FaultPhaseValue, isClientOp, type Op } from '../../core/history/op.ts'
+import { isClientOp, type Op } from '../../core/history/op.ts'
 import { AFTERMATH_NS, type Excuse } from '../../core/results/exits.ts'
+import type { AwayPeriod } from './absences.ts'
 import { type Life, LONG_AGO_NS } from './causes.ts'
 
 /** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
@@ -11,11 +12,7 @@ type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
 /** A cause without nodes acts on all. Its times are ns of the history until `settle` turns them into ms of the wall clock. */
 type Span = { readonly cause: Cause; readonly nodes?: readonly string[]; readonly from: number; to: number }
 
-/** A server is away from its exit until its next start. */
-export type EndedLife = Pick<Life, 'exitNs' | 'nextStartNs'> & {
-  readonly node: string
-  readonly cause: Excuse | 'kill' | undefined
-}
+export type EndedLife = Pick<Life, 'exitNs'> & { readonly node: string; readonly cause: Excuse | 'kill' | undefined }
 
 /** A server notices a signal, or a client that has hung up, within this time even on a loaded machine. */
 const PROMPTLY_NS = 5e9
@@ -25,7 +22,6 @@ const STAMP_DELAY_NS = 0.5e9
 export class CrashCauses {
   #spans: Span[] = []
   readonly #settled: Span[] = []
-  readonly #inForce = new Map<string, Span>()
   /** The spans of each node's latest wipe or restore. `startNs` is the node's next start. */
   readonly #replaced = new Map<string, { readonly spans: Span[]; startNs?: number }>()
   #hangUp: Span | undefined
@@ -36,11 +32,8 @@ export class CrashCauses {
 
   noteStep(step: PortStep, beganNs: number, doneNs: number): void {
     this.#lastNs = Math.max(this.#lastNs, doneNs)
-    const add = (cause: Cause, lastsNs: number): Span => {
-      const nodes = cause !== 'lost-peer' && 'nodes' in step && { nodes: step.nodes }
-      return this.#add({ cause, ...nodes, from: beganNs, to: doneNs + lastsNs })
-    }
-    add('lost-peer', AFTERMATH_NS)
+    const add = (cause: Cause, lastsNs: number): Span =>
+      this.#add({ cause, ...('nodes' in step && { nodes: step.nodes }), from: beganNs, to: doneNs + lastsNs })
     // Ordeal cannot know what a command of the user's does to its node.
     const isCommand = step.do === 'run'
     if (isCommand || step.port === 'shutdown' || /^(kill|power)/.test(step.do)) add('killed', PROMPTLY_NS)
@@ -49,21 +42,10 @@ export class CrashCauses {
     if (/^(flip|truncate)$/.test(step.do)) add('io', Infinity)
     if (step.port === 'data' && step.do !== 'backup') for (const node of step.nodes) this.#noteReplaced(node, beganNs)
     if (step.port === 'process' && step.do === 'start') for (const node of step.nodes) this.#noteStart(node, doneNs)
-    if (step.port !== 'disk' || !('fault' in step)) return
-    if (step.do === 'reset') this.#end(`disk ${step.fault}`, doneNs)
-    if (/^(fail|fill)/.test(step.do)) this.#inForce.set(`disk ${step.fault}`, add('io', Infinity))
   }
 
-  /** A fault may act before it is recorded as applied, so it counts from when it was due. */
-  noteFault({ fault, phase, nodes }: FaultPhaseValue, timeNs: number, isBeyondPromises: boolean): void {
-    const id = `fault ${fault}`
-    this.#lastNs = Math.max(this.#lastNs, timeNs)
-    if (phase === 'planned') this.#inForce.set(id, { cause: 'lost-peer', from: timeNs, to: Infinity })
-    if (phase === 'healed') this.#end(id, timeNs)
-    if (phase !== 'applied') return
-    const from = this.#inForce.get(id)?.from ?? timeNs
-    this.#inForce.set(id, this.#add({ cause: 'lost-peer', from, to: Infinity }))
-    for (const node of isBeyondPromises ? nodes : []) {
+  noteDamage(nodes: readonly string[], from: number): void {
+    for (const node of nodes) {
       const span = this.#add({ cause: 'damage', nodes: [node], from, to: Infinity })
       // A fault that has just replaced the node's data does no lasting damage.
       const replaced = this.#replaced.get(node)
@@ -83,11 +65,14 @@ export class CrashCauses {
   }
 
   /** Ends a history that began at `zeroMs` on the wall clock. Without that time, the cluster never got beyond its start. */
-  settle(zeroMs: number, exits: readonly EndedLife[]): void {
+  settle(zeroMs: number, exits: readonly EndedLife[], away: readonly AwayPeriod[]): void {
     if (Number.isNaN(zeroMs)) return
-    for (const id of this.#inForce.keys()) this.#end(id, this.#lastNs)
-    for (const { node, cause, exitNs, nextStartNs = this.#lastNs } of exits) {
-      this.#add({ cause: 'lost-peer', from: exitNs, to: nextStartNs + AFTERMATH_NS })
+    for (const { nodes, fromNs: from, toNs, failsFiles } of away) {
+      const to = Math.min(toNs, this.#lastNs) + AFTERMATH_NS
+      this.#add({ cause: 'lost-peer', from, to })
+      if (failsFiles) this.#add({ cause: 'io', nodes, from, to })
+    }
+    for (const { node, cause, exitNs } of exits) {
       if (cause === 'partition' || cause === 'clock')
         this.#add({ cause: 'exit', nodes: [node], from: exitNs - PROMPTLY_NS, to: exitNs + STAMP_DELAY_NS })
     }
@@ -153,12 +138,6 @@ export class CrashCauses {
   #add(span: Span): Span {
     this.#spans.push(span)
     return span
-  }
-
-  #end(id: string, timeNs: number): void {
-    const span = this.#inForce.get(id)
-    if (span !== undefined) span.to = timeNs + AFTERMATH_NS
-    this.#inForce.delete(id)
   }
 }
 

@@ -8,6 +8,7 @@ import { messageOf } from '../../core/errors.ts'
 import { type LogPattern, regExpOf } from '../../core/log-pattern.ts'
 import type { NodeRole } from '../../core/roles.ts'
 import { linesOfLog } from '../store/log-file.ts'
+import type { AwayPeriod } from './absences.ts'
 import type { WatchedServers } from './applications.ts'
 import { CrashCauses, type EndedLife } from './crash-causes.ts'
 
@@ -44,12 +45,13 @@ export class CrashWatch {
     zeroAt: string | undefined,
     whyUnsaved?: string,
     exits: readonly EndedLife[] = [],
+    away: readonly AwayPeriod[] = [],
   ): CrashFindings {
     const { scenario, system } = this.#subject
     const failsOnCrash = scenario.failsOnCrash !== false
     const tally = new CrashTally()
     const zeroMs = Date.parse(zeroAt ?? '')
-    this.causes.settle(zeroMs, exits)
+    this.causes.settle(zeroMs, exits, away)
     const unread = new Set<string>()
     for (const [index, node] of this.#nodes.entries()) {
       const role = scenario.roles?.[index]

@@ -10,7 +10,7 @@ import { RECOVERY_MS } from '../../core/defaults.ts'
 import { type FaultPhaseValue, isClientOp, isFaultOp, type Op } from '../../core/history/op.ts'
 import type { Excuse } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
-import { Absences, type AwayPeriod } from './absences.ts'
+import { Absences, wasAnyAway } from './absences.ts'
 import { isApplication, isUnneeded, needsOf, type WatchedServers } from './applications.ts'
 import { type CaughtUp, catchUp } from './catch-up.ts'
 import { Causes, type Life } from './causes.ts'
@@ -18,8 +18,7 @@ import { CrashWatch } from './crash-watch.ts'
 import { Restarts } from './restarts.ts'
 import { type Exit, type ServerFindings, serverFindings } from './server-findings.ts'
 
-/** `backNs` is the time at which the server was next ready. */
-type SeenLife = Life & WatchedEvent & { readonly wasServing: boolean; backNs?: number }
+type SeenLife = Life & WatchedEvent & { readonly wasServing: boolean }
 
 type Server = {
   readonly causes: Causes
@@ -80,21 +79,25 @@ export class ServerWatch {
       if (last !== undefined) last.nextStartNs = timeNs
       server.startNs = timeNs
       server.isReady = hasRestartPolicy !== true && !asksAll
-      if (server.isReady) noteBack(server, timeNs)
-      else host.spawn(awaitReady(node, server, host))
+      if (server.isReady) this.#absences.noteServer(node, 'ready', timeNs)
+      else host.spawn(awaitReady(node, server, () => this.#absences.noteServer(node, 'ready', host.nowNs())))
     })
     this.#isWatching = watch('exit', ({ lives, startNs, servedNs, isReady }, event, exitNs) => {
       // A follower may refuse every request, so a node that passed its test of readiness is not starting for ever.
       const isSettled = (servedNs === undefined || event.hasRestartPolicy === true) && exitNs - START_NS > startNs
       const wasServing = isReady && (isSettled || (servedNs ?? -Infinity) > startNs)
       lives.push({ ...event, startNs, exitNs, reportedNs: host.nowNs(), servedNs, wasServing })
+      this.#absences.noteServer(event.node, 'dead', exitNs)
     })
   }
 
   /** The caller passes the exits that came before the watch began. No fault of this history can explain them. */
   noteEarlier(exits: readonly WatchedEvent[] = []): void {
     const life = { startNs: -Infinity, exitNs: 0, reportedNs: -Infinity, servedNs: undefined, wasServing: true }
-    for (const exit of exits) this.#servers.get(exit.node)?.lives.push({ ...exit, ...life })
+    for (const exit of exits) {
+      this.#servers.get(exit.node)?.lives.push({ ...exit, ...life })
+      this.#absences.noteServer(exit.node, 'dead', 0)
+    }
   }
 
   /** The caller passes each action on the cluster, once it has returned. */
@@ -115,7 +118,9 @@ export class ServerWatch {
 
   noteFault(type: string, value: FaultPhaseValue, timeNs: number): void {
     const family = this.#subject.families?.findLast((each) => each.type === type) ?? knownFamily(type)
-    this.#crashes?.causes.noteFault(value, timeNs, family?.beyondPromises === true)
+    const dueNs = this.#absences.noteFault(value, timeNs)
+    if (value.phase === 'applied' && family?.beyondPromises === true)
+      this.#crashes?.causes.noteDamage(value.nodes, dueNs)
   }
 
   /** The caller says why the logs could not be saved. A part of them may be there, and must not pass for the whole. */
@@ -147,7 +152,10 @@ export class ServerWatch {
    * clock time at which the history began.
    */
   findings(logs?: string, liveness?: Liveness, zeroAt?: string): ServerFindings {
-    const logged = logs === undefined ? undefined : this.#crashes?.read(logs, zeroAt, this.#whyUnsaved, this.end())
+    const logged =
+      logs === undefined
+        ? undefined
+        : this.#crashes?.read(logs, zeroAt, this.#whyUnsaved, this.end(), this.#absences.all)
     return serverFindings(
       { exits: this.end(), isWatching: this.#isWatching, caughtUp: this.#caughtUp, liveness, logged },
       logs,
@@ -177,25 +185,18 @@ export class ServerWatch {
     // A node that no client calls may still have been starting when the history began.
     const uncalled = needs.needed.filter((node) => !needs.called.includes(node))
     if (uncalled.length > 0 && life.servedNs === undefined && life.exitNs < START_NS) return true
-    const downs = [...this.#servers].flatMap(([node, { lives }]) =>
-      lives.map(({ exitNs, backNs }): AwayPeriod => ({ nodes: [node], fromNs: exitNs, toNs: backNs ?? Infinity })),
-    )
-    return this.#absences.explain(life, needs, downs)
+    return wasAnyAway(this.#absences.all, life, needs)
   }
 }
 
-function noteBack({ lives }: Server, timeNs: number): void {
-  for (const life of lives) life.backNs ??= timeNs
-}
-
 /** A request that names a node does not prove that it serves, because a client may turn to another node. So the node is asked too. */
-function* awaitReady(node: string, server: Server, host: Host): Task {
+function* awaitReady(node: string, server: Server, onReady: () => void): Task {
   const life = server.lives.length
   while (!server.isReady && life === server.lives.length) {
     yield { ask: 'wait', ms: READY_POLL_MS }
     const { failure } = yield { ask: 'answers', node }
     if (life !== server.lives.length || failure !== undefined) continue
     server.isReady = true
-    noteBack(server, host.nowNs())
+    onReady()
   }
 }

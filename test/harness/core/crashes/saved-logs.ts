@@ -25,8 +25,7 @@ export function saveLogs(logs, folder = temporaryFolder()) {
 export function readLogs(logs, { scenario = {}, system = {} } = {}) {
   const nodes = Object.keys(logs)
   const watch = new CrashWatch({ scenario, system }, nodes)
-  watch.causes.noteStep({ port: 'disk', do: 'fail-write', fault: 0, nodes }, 0, 0)
-  return watch.read(saveLogs(logs), ZERO_AT)
+  return watch.read(saveLogs(logs), ZERO_AT, undefined, [], [{ nodes, fromNs: 0, toNs: Infinity, failsFiles: true }])
 }
 
 export const crashesIn = (text) => readLogs({ n1: text }).crashes?.found ?? []
