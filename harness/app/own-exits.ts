@@ -1,5 +1,6 @@
 /** Ordeal restarts an instance that exits, as a restart policy would. So the same rule excuses the exit: something that it needs was away. */
 import type { ExitDetails } from '../contracts/watch.ts'
+import { isFatalSignal } from '../core/crashes/fatal-signal.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
 import { isFaultOp, type Op } from '../core/history/op.ts'
 import { type AwayPeriod, endsProcesses, wasAnyAway } from '../run/servers/absences.ts'
@@ -54,13 +55,15 @@ export class OwnExits {
     { how, lines = [] }: ExitDetails = {},
   ): void {
     const { handled } = this.#app
+    if (this.#doubts.has(node)) return
     // Before the first result and the first fault, instances may still race to set things up.
-    if ((handled === 0 && this.#faults.size === 0) || this.#doubts.has(node)) return
+    const isSettingUp = handled === 0 && this.#faults.size === 0
     const exitNs = nowNs()
     const periods = [...this.#faults.values()].flatMap((fault) => this.#periodsOf(fault, node, replicas, handled))
     // An instance may work with one server and notice only later that another was away, so its results do not end an absence.
     const life = { startNs: exposedMs * 1e6, exitNs, reportedNs: exitNs, servedNs: undefined }
-    if (wasAnyAway(periods, life, { node, needed: [NEEDED], called: [node], hasConsumers: true })) return
+    const wasAway = wasAnyAway(periods, life, { node, needed: [NEEDED], called: [node], hasConsumers: true })
+    if ((isSettingUp || wasAway) && !isFatalSignal(how, () => lines)) return
     const sentence = `${node} exited${how === undefined ? '' : ` with ${how}`}, and no fault explains that`
     const doubt = because('unexpected-exit', sentence, "Look for the cause in that instance's log")
     this.#doubts.set(node, { ...doubt, ...(lines.length > 0 && { log: { node, lines } }) })

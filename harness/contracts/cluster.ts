@@ -82,6 +82,8 @@ export interface AsyncCluster {
   readonly messages?: MessageControl
   /** Reports log lines, starts, exits and messages to the triggers of a plan. */
   readonly watch?: WatchCluster
+  /** These exits came since the cluster began to start. The caller reads them once, when it begins to watch. */
+  readonly exitsAtStart?: readonly WatchedEvent[]
   /** Returns the counts of the TCP packets between the nodes since the first call. It never rejects. Only containers have it. */
   traffic?(): Promise<readonly LinkTraffic[]>
   /** Returns a hash of each node's state. It is absent if the system computes no such hashes. */

@@ -32,6 +32,10 @@ export type WatchedEvent = {
   readonly hasRestartPolicy?: true
   /** An exit has this if the node went on running, and a supervisor inside it started the server again. */
   readonly isInside?: true
+  /** An exit has this if it came while the cluster was starting, and a restart policy started the server again. */
+  readonly isAtStart?: true
+  /** This is true if such an exit may have come for want of a one-off job, which is no node. */
+  readonly mayAwaitJob?: boolean
   /** An exit has this if the server was found dead although no kill had hit it. It may have exited long before. */
   readonly isFoundLate?: true
   /** Returns true if a membership change may have taken the node's vote by the time of this exit. Call it late, since that is known only afterwards. */

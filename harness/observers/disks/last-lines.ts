@@ -44,7 +44,9 @@ export function linesOfLife(
     const lines = read(from, end - from)
       .split('\n')
       .slice(from === 0 ? 0 : 1, end === size ? undefined : -1)
-    const within = lines.filter((line) => !(stampOf(line) < fromMs || stampOf(line) > toMs))
+    // Podman 4 stamps whole seconds.
+    const isEarlier = (line: string) => stampOf(line) + (/^\S+:\d\d\.\d/.test(line) ? 0 : 999) < fromMs
+    const within = lines.filter((line) => !(isEarlier(line) || stampOf(line) > toMs))
     return logExcerpt(within.map((line) => line.replace(ENGINE_STAMP, '')))
   } finally {
     closeSync(file)

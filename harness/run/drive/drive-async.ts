@@ -22,7 +22,7 @@ const EVENTS_PER_TURN = 200
 export type AsyncDrive = Drive & {
   readonly cluster: Pick<
     AsyncCluster,
-    'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic' | 'lookForExits'
+    'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch' | 'traffic' | 'lookForExits' | 'exitsAtStart'
   >
   readonly keepsClients?: true | undefined
   /** This monotonic clock returns whole nanoseconds since the start of the run. */
@@ -88,6 +88,7 @@ class AsyncDriver {
     this.#settle = { resolve, reject }
     drive.signal?.addEventListener('abort', () => this.#end(drive.signal?.reason), { once: true })
     if (drive.signal?.aborted === true) this.#end(drive.signal.reason)
+    drive.servers?.noteEarlier(drive.cluster.exitsAtStart)
     drive.servers?.begin(this.#host)
     if (drive.cluster.leader !== undefined) void this.#sampleLeaders()
     this.#dispatch({ type: 'tick' })

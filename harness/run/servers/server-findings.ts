@@ -2,6 +2,7 @@
 
 import type { WatchedEvent } from '../../contracts/watch.ts'
 import type { Crashes } from '../../core/crash.ts'
+import { isFatalSignal } from '../../core/crashes/fatal-signal.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
 import { type Excuse, type ExitRecord, SERVERS } from '../../core/results/exits.ts'
 import type { Liveness } from '../../core/results/liveness.ts'
@@ -42,9 +43,10 @@ export type ServerFindings = {
 }
 
 export function serverFindings(
-  { exits: all, isWatching, caughtUp, liveness, logged }: Seen,
+  { exits: seen, isWatching, caughtUp, liveness, logged }: Seen,
   logs?: string,
 ): ServerFindings {
+  const all = seen.map((exit) => (isExcusedWrongly(exit, logs) ? { ...exit, cause: undefined } : exit))
   // An exception in a simulated node is already a violation.
   const unexplained = all.filter(({ cause, ending }) => cause === undefined && ending?.hasThrown !== true)
   const doubts = [
@@ -55,14 +57,20 @@ export function serverFindings(
   ]
   return {
     results: doubts.length === 0 ? [] : [undecided(SERVERS, ...doubts)],
-    exits: all.flatMap(({ node, exitNs: timeNs, nextStartNs: restartNs, cause }) =>
-      cause === 'kill'
+    exits: all.flatMap(({ node, exitNs: timeNs, nextStartNs: restartNs, cause, isAtStart }) =>
+      cause === 'kill' || (isAtStart && cause !== undefined)
         ? []
         : { node, timeNs, ...(cause && { excuse: cause }), ...(restartNs !== undefined && { restartNs }) },
     ),
     ...(logged?.crashes && { crashes: logged.crashes }),
     notChecked: [isWatching ? [] : UNWATCHED, caughtUp.notChecked ?? []].flat(),
   }
+}
+
+/** A missing peer may make a service give up, but it does not explain a death by a signal such as SIGSEGV. */
+function isExcusedWrongly(exit: Exit, logs: string | undefined): boolean {
+  const isByPolicy = exit.cause === 'starting' || exit.cause === 'application'
+  return isByPolicy && isFatalSignal(exit.ending?.how, () => logOf(exit, logs).log?.lines ?? [])
 }
 
 /** The log is that of the node's first exit, since later ones are often its consequences. */

@@ -20,6 +20,9 @@ import { type Exit, type ServerFindings, serverFindings } from './server-finding
 
 type SeenLife = Life & WatchedEvent & { readonly wasServing: boolean }
 
+/** An exit that came after the end of the watch, at this time of its history. */
+export type LateExit = WatchedEvent & { readonly timeNs: number }
+
 type Server = {
   readonly causes: Causes
   /** The causes if the system declared `exitsWhenCutOff`. They only choose the advice for an exit without a cause. */
@@ -95,8 +98,9 @@ export class ServerWatch {
   noteEarlier(exits: readonly WatchedEvent[] = []): void {
     const life = { startNs: -Infinity, exitNs: 0, reportedNs: -Infinity, servedNs: undefined, wasServing: true }
     for (const exit of exits) {
-      this.#servers.get(exit.node)?.lives.push({ ...exit, ...life })
-      this.#absences.noteServer(exit.node, 'dead', 0)
+      // A server with a restart policy has been started again since.
+      this.#servers.get(exit.node)?.lives.push({ ...exit, ...life, ...(exit.hasRestartPolicy && { nextStartNs: 0 }) })
+      if (!exit.hasRestartPolicy) this.#absences.noteServer(exit.node, 'dead', 0)
     }
   }
 
@@ -162,6 +166,19 @@ export class ServerWatch {
     )
   }
 
+  /** Judges the exits and the lines of the logs that followed `findings`. The faults of this history may still explain them. */
+  findingsAfterEnd(late: readonly LateExit[], logs: string): ServerFindings {
+    const exits = [...this.#servers].flatMap(([node, server], i) => {
+      const { startNs, servedNs } = server
+      const lives = late
+        .filter((exit) => exit.node === node)
+        .map((exit) => ({ ...exit, startNs, exitNs: exit.timeNs, reportedNs: exit.timeNs, servedNs, wasServing: true }))
+      return this.#explain({ ...server, lives }, i)
+    })
+    const logged = this.#crashes?.read(logs, undefined)
+    return serverFindings({ exits, isWatching: this.#isWatching, caughtUp: {}, liveness: undefined, logged }, logs)
+  }
+
   #explain({ causes, ifDeclared, lives }: Server, index: number): readonly Exit[] {
     const role = this.#subject.scenario.roles?.[index]
     const always = isUnneeded(role) ? 'bystander' : undefined
@@ -172,9 +189,10 @@ export class ServerWatch {
       if (life.wasServing) lasting = undefined
       const fault = causes.take(life) ?? lasting
       if (fault !== 'kill') lasting = fault
-      const allowed = life.hasRestartPolicy && (ofApplication ?? (life.wasServing ? undefined : 'starting'))
+      const allowed =
+        life.hasRestartPolicy && (ofApplication ?? (life.wasServing && !life.isAtStart ? undefined : 'starting'))
       const byPolicy = fault === undefined && allowed && this.#lackedSomething(life) ? allowed : undefined
-      const cause = life.wasNonVoter?.() && fault !== 'kill' ? 'membership' : (fault ?? byPolicy ?? always)
+      const cause = life.wasNonVoter?.() && fault !== 'kill' ? 'membership' : (fault ?? always ?? byPolicy)
       return { ...life, cause, wasCutOff: ifDeclared.take(life) === 'partition' }
     })
   }
@@ -182,6 +200,11 @@ export class ServerWatch {
   /** Returns true if something that the node needs was away near the end of this life. */
   #lackedSomething(life: SeenLife): boolean {
     const needs = needsOf(this.#subject, [...this.#servers.keys()], life.node, life.isInside === true)
+    // While the cluster starts, everything is away. That a service is not needed may be only a guess.
+    if (life.isAtStart)
+      return (
+        needs.needed.length > 0 || life.mayAwaitJob === true || this.#subject.scenario.roles?.some(isUnneeded) === true
+      )
     // A node that no client calls may still have been starting when the history began.
     const uncalled = needs.needed.filter((node) => !needs.called.includes(node))
     if (uncalled.length > 0 && life.servedNs === undefined && life.exitNs < START_NS) return true

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { OwnExits } from '../../../harness/app/own-exits.ts'
 
 /** A story has faults as `PHASE:FAMILY:NODES`, seconds that pass, a `start` of app1, and a `result` of an input. It ends with app1's exit. */
-function doubtsAfter(story) {
+function doubtsAfter(story, how = 'exit code 70') {
   let [nowMs, exposedMs, handled] = [0, 0, 1]
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
   onTestFinished(() => clock.mockRestore())
@@ -19,7 +19,7 @@ function doubtsAfter(story) {
     const value = { fault: f?.length, phase, nodes: nodes.split(',').filter(Boolean) }
     if (f !== undefined) exits.note({ process: 'nemesis', type: 'info', f, value })
   }
-  const ending = { how: 'exit code 70', lines: ['bad index'] }
+  const ending = { how, lines: ['bad index'] }
   exits.noteExit({ name: 'app1', exposedMs }, ['app1', 'app2'], ending)
   return exits.doubts
 }
@@ -43,4 +43,8 @@ it.each([
 ])("an instance's exit %s ('%s') is excused: %s", (_, story, isExcused) => {
   const finding = { code: 'unexpected-exit', log: { node: 'app1', lines: ['bad index'] } }
   expect(doubtsAfter(story)).toMatchObject(isExcused ? [] : [finding])
+})
+
+it('a dead broker does not excuse a death by a signal', () => {
+  expect(doubtsAfter('applied:kill:n1', 'SIGSEGV')).toMatchObject([{ sentence: expect.stringContaining('SIGSEGV') }])
 })

@@ -8,6 +8,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { Placed } from '../../../contracts/file-system.ts'
+import type { WatchedEvent } from '../../../contracts/watch.ts'
 import { EnvironmentError, messageOf, UsageError, withHint } from '../../../core/errors.ts'
 import { hideSecrets } from '../../../core/hide-secrets.ts'
 import { nodesWithClients } from '../../../core/roles.ts'
@@ -27,7 +28,7 @@ import { runOnce } from '../run-once.ts'
 import type { SpareSite } from '../spare-site.ts'
 import { overrideWarnings, readComposeFile, withSecrets } from './compose-file.ts'
 import { runCompose } from './compose-program.ts'
-import { firstExit, refuseRestartedAlone, watchExits } from './early-exits.ts'
+import { collectRestarts, firstExit, refuseRestartedAlone, watchExits } from './early-exits.ts'
 import { controlOfStandIn, standInOf, withStandIn } from './eventbridge.ts'
 import { builtImages, containerOf, isolateProject, withoutObstacles } from './isolate-project.ts'
 import { copiesOf, makeCopies } from './mounts.ts'
@@ -159,8 +160,10 @@ class Project {
   readonly #stopping = new AbortController()
   readonly #died = new AbortController()
   readonly #attached = new AbortController()
+  readonly #faulted = new AbortController()
   #starting: Promise<unknown> = Promise.resolve()
   #created: readonly Created[] = []
+  #exitsAtStart: readonly WatchedEvent[] = []
   #wasInterrupted = false
 
   constructor(engine: Engine, config: ComposeConfig, options: ProjectOptions, { site, disks, keep }: ProjectParts) {
@@ -214,17 +217,18 @@ class Project {
     await refuseRestartedAlone(this.#created)
     const called = nodesWithClients(cluster.nodes, this.#options.roles)
     let unhit = this.#nodes.filter(({ name }) => !called.includes(name))
-    const [faulted, started] = [new AbortController(), AbortSignal.timeout(STARTING_MS)]
-    this.#watch(() => firstExit(unhit, started.aborted), faulted.signal)
+    const started = AbortSignal.timeout(STARTING_MS)
+    this.#watch(() => firstExit(unhit, started.aborted), this.#faulted.signal)
     const runHooks = await hooksOf(this.#config, this.#nodes, this.#options.onWarning)
     const perform: AsyncCluster['ports']['perform'] = async (step) => {
-      faulted.abort()
+      this.#faulted.abort()
       unhit = unhit.filter(({ name }) => !('nodes' in step && step.nodes?.includes(name)))
       return cluster.ports.perform(step).finally(() => void runHooks())
     }
     return {
       ...cluster,
       ports: { ...cluster.ports, perform },
+      exitsAtStart: this.#exitsAtStart,
       lost: AbortSignal.any([this.#died.signal, cluster.lost ?? []].flat()),
       async ready(...times) {
         const ended = await firstExit(unhit, true)
@@ -249,7 +253,7 @@ class Project {
   }
 
   async #start(): Promise<StartedProject> {
-    const { docker } = this.#engine
+    const { docker, traits } = this.#engine
     const { labels, name } = this.#site
     const { file, onProgress, onWarning } = this.#options
     const helperImage = linksTag()
@@ -274,6 +278,8 @@ class Project {
       ...member,
       server: docker.getContainer(containerOf(name, member.name)),
     }))
+    const stopped = AbortSignal.any([this.#faulted.signal, this.#stopping.signal])
+    this.#exitsAtStart = await collectRestarts(this.#created, { docker, traits, stopped })
     this.#watch(() => firstExit(this.#nodes), this.#attached.signal)
     await startServices(this.#config, this.#created, {
       start: (member, signal) => this.#startMember(config, member, signal),

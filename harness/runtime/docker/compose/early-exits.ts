@@ -1,6 +1,8 @@
 /** Notices the services that end although no fault has hit them, so that a run does not wait for them in vain. */
 import { sleep, until } from '../../../contracts/until.ts'
+import type { WatchedEvent } from '../../../contracts/watch.ts'
 import { EnvironmentError, withHint } from '../../../core/errors.ts'
+import { containerWatch, type WatchedContainers } from '../container-watch.ts'
 import { lastLogLines } from '../logs/container-logs.ts'
 import { deathOf } from '../server-questions.ts'
 import { type Created, onceHint } from './start-services.ts'
@@ -36,6 +38,25 @@ export async function watchExits(
     .then(() => until(wait, () => look().catch(() => undefined))) // The run notices by itself if the engine is gone.
     .catch(() => undefined)
   return signal.aborted ? undefined : error
+}
+
+/** Returns a list that gets each exit which a restart policy hides, until `stopped` aborts. Call it before any member starts. */
+export async function collectRestarts(
+  members: readonly Created[],
+  engine: Pick<WatchedContainers, 'docker' | 'traits' | 'stopped'>,
+): Promise<readonly WatchedEvent[]> {
+  const services = members.filter(({ isOneShot }) => !isOneShot)
+  const inspected = await Promise.all(services.map(({ server }) => server.inspect()))
+  const policies = new Map(services.map(({ name }, i) => [name, inspected[i]?.HostConfig.RestartPolicy?.Name || 'no']))
+  const nodes = services.filter(({ name }) => policies.get(name) !== 'no')
+  const exits: WatchedEvent[] = []
+  if (nodes.length === 0) return exits
+  containerWatch({ ...engine, nodes, policies, containerOf: ({ server }) => server.id })({ on: 'exit' }, (exit) => {
+    // A set-up may end a service on purpose, so that it starts again with new settings.
+    if (!/ (0|143)$/.test(exit.ending?.how ?? ''))
+      exits.push({ ...exit, isAtStart: true, mayAwaitJob: services.length < members.length })
+  })
+  return exits
 }
 
 /** Throws EnvironmentError NODE_DIED if the engine has restarted a project's only container, which cannot have waited for another. */

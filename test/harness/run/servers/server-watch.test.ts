@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { isApplication } from '../../../../harness/run/servers/applications.ts'
 import { ServerWatch } from '../../../../harness/run/servers/server-watch.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
+import { saveLogs } from '../../core/crashes/saved-logs.ts'
 
 const on = (port, what, more = {}) => ({ port, do: what, nodes: ['n1'], ...more })
 const STEPS = {
@@ -189,6 +190,43 @@ describe('a restart policy', () => {
     ['an application whose dashboard is away', [application, { role: 'ui', kind: 'bystander' }]],
   ])('does not excuse the start of %s', (_, roles) => {
     expect(causes('OK GONE cut kill[EXIT] start[UP] EXIT', { scenario: { roles }, event })).toBe('kill ?')
+  })
+
+  const ending = (how, ...lines) => ({ ...event, ending: { how, lines } })
+  const found = (watch, logs) => watch.findings(logs).results.flatMap(({ doubts }) => doubts.map(({ code }) => code))
+
+  it.each([
+    ['exit code 1', 'cannot reach n2', []],
+    ['SIGABRT', 'replaying the log', ['unexpected-exit']],
+    ['exit code 139', 'the connection to n2 was refused, so I try again', ['unexpected-exit']],
+    ['exit code 139', 'Unhandled exception. NpgsqlException: the database system is starting up', []],
+  ])('judges %s after "%s", while a peer starts, as %j', (how, line, codes) => {
+    const watch = watchAfter('OK killOther[GONE] kill[EXIT] start[UP] EXIT', { event: ending(how, line) })
+    expect(found(watch)).toEqual(codes)
+  })
+
+  it('does not excuse an assertion that fails while a peer starts', () => {
+    const watch = watchAfter('OK killOther[GONE] kill[EXIT] start[UP] EXIT', { event: ending('exit code 1') })
+    const logs = saveLogs({ n1: 'AssertionError: the log has a gap\n    at replay (/src/store.js:4:2)\n', n2: '' })
+    expect(found(watch, logs)).toEqual(['crash'])
+  })
+
+  it("finds .NET's uncaught error above a long stack, in a log with whole seconds", () => {
+    const lines = ['Unhandled exception. SocketException: Connection refused', ...Array(90).fill('   at Db.Open()')]
+    const logs = saveLogs({ n1: lines.map((line) => `1970-01-01T00:00:05Z ${line}\n`).join(''), n2: '' })
+    const ended = { ...event, ending: { how: 'exit code 139', stamps: { fromMs: 5_100, toMs: 5_900 } } }
+    expect(found(watchAfter('OK killOther[GONE] EXIT', { scenario: withDatabase, event: ended }), logs)).toEqual([])
+  })
+
+  it.each([
+    ['an application', { node: 'n1', ...ending('exit code 1') }, []],
+    ['an application by a signal', { node: 'n1', ...ending('exit code 139') }, ['unexpected-exit']],
+    ['a database that needs nothing', { node: 'n2', ...ending('exit code 1') }, ['unexpected-exit']],
+    ['a database beside a job', { node: 'n2', ...ending('exit code 1'), mayAwaitJob: true }, []],
+  ])('judges the exit of %s while the cluster starts', (_, exit, codes) => {
+    const watch = new ServerWatch({ scenario: withDatabase }, ['n1', 'n2'], true)
+    watch.noteEarlier([{ ...exit, isAtStart: true }])
+    expect([found(watch), watch.findings().exits.length, watch.isDown(exit.node)]).toEqual([codes, codes.length, false])
   })
 
   it('is like a supervisor inside the node, which may also follow a replica', () => {

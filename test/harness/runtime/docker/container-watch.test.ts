@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import Docker from 'dockerode'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { collectRestarts } from '../../../../harness/runtime/docker/compose/early-exits.ts'
 import { containerWatch } from '../../../../harness/runtime/docker/container-watch.ts'
 import { LINE_BYTES_MAX } from '../../../../harness/runtime/host/log-lines.ts'
 
@@ -28,12 +29,16 @@ class Engine {
     this.publish(id, atMs, this.hasTerminal ? payload : Buffer.concat([header, payload]))
   }
 
-  change(Action, ID, name = 'server') {
+  change(Action, ID, name = 'server', exitCode = undefined) {
     if (Action === 'start') this.running.add(ID)
     else this.running.delete(ID)
     const atMs = Date.now() + this.aheadMs
     const timeNano = atMs * 1e6 + this.stored.length * 1_000
-    this.publish('events', atMs, `${JSON.stringify({ Action, Actor: { ID, Attributes: { name } }, timeNano })}\n`)
+    this.publish(
+      'events',
+      atMs,
+      `${JSON.stringify({ Action, Actor: { ID, Attributes: { name, exitCode } }, timeNano })}\n`,
+    )
     if (Action === 'die') for (const [stream, topic] of this.streams) if (topic === ID) this.end(stream)
   }
 
@@ -86,7 +91,7 @@ async function start(traits = {}) {
     return events
   }
   const opened = (count) => expect.poll(() => engine.streams.size, WAIT).toBe(count)
-  return { engine, watch, watchCluster, opened, notes, stopping }
+  return { docker, engine, watch, watchCluster, opened, notes, stopping }
 }
 
 const expectTexts = (events, texts) => expect.poll(() => events.map(({ text }) => text), WAIT).toEqual(texts)
@@ -206,4 +211,17 @@ describe('a watch of containers', () => {
     stopping.abort()
     await opened(0)
   })
+})
+
+it('the start of a compose project collects the failures that a restart policy hides', async () => {
+  const { docker, engine, stopping } = await start()
+  const members = Object.entries({ api: 'always', db: 'no' }).map(([name, Name]) => ({
+    name,
+    server: { id: name, inspect: async () => ({ HostConfig: { RestartPolicy: { Name } } }) },
+  }))
+  const exits = await collectRestarts(members, { docker, traits: { clockAheadMs: 0 }, stopped: stopping.signal })
+  engine.change('die', 'db', 'db', '1')
+  for (const code of ['0', '139']) for (const action of ['start', 'die']) engine.change(action, 'api', 'api', code)
+  const crashed = { node: 'api', isAtStart: true, mayAwaitJob: false, ending: { how: 'exit code 139' } }
+  await expect.poll(() => exits, WAIT).toMatchObject([crashed])
 })
