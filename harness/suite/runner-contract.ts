@@ -31,8 +31,8 @@ export type CellRunner = {
   readonly leastMs: number
   /** True if other runs on the machine could change the verdict, by lengthening an outage or by delaying a script. */
   readonly runsAlone?: boolean
-  /** The length of the main phase, if the cell is an ordinary run. */
-  readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
+  /** What decides how long the run may take, if the cell is an ordinary run. */
+  readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd' | 'nodes' | 'nemeses' | 'settings'>
   /** If this entry of the suite runs a scripted scenario, the number of alternative scripts that it runs for that scenario. */
   readonly forms?: number
   /** True if only `ordeal suite` can repeat a failure, because the fault plan is a TypeScript object that no CLI option can name. */

@@ -36,7 +36,7 @@ import {
 export type ScenarioTest = RunDefinition
 
 /**
- * Declares the test, with a timeout of the scenario's time plus 3 minutes, which begins once the engine has the images.
+ * Declares the test, with a timeout that allows for all of the run's waits, and begins once the engine has the images.
  * If a system in containers finds no engine, the test is skipped, unless ORDEAL_CONTAINERS=required. Throws UsageError
  * UNKNOWN_OPTION, UNKNOWN_SYSTEM, or BAD_OPTION for an invalid time. Any other wrong value makes the test fail with
  * UsageError.

@@ -5,12 +5,13 @@
 
 import type { TestContext } from 'vitest'
 import { isLocal, type System } from '../contracts/system.ts'
-import { DEFAULTS, overtimeMs } from '../core/defaults.ts'
+import { DEFAULTS, overtimeMs, RECOVERY_MS } from '../core/defaults.ts'
 import { TIMER_MAX_MS } from '../core/duration.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { EVENTUALLY, effectRulesOf } from '../core/eventually.ts'
 import { unknownName } from '../core/nearest.ts'
 import { duration } from '../core/option-values.ts'
+import { PATIENCE_MS, silenceMsOf } from '../core/silence.ts'
 import { visible } from '../core/visible.ts'
 import type { Observer } from '../execute/observer.ts'
 import { pasteable } from '../execute/pasteable.ts'
@@ -25,7 +26,7 @@ const DEMANDS = ['required', 'optional']
 const HOW_TO_SKIP = 'To skip the tests that need an engine, set ORDEAL_CONTAINERS=optional.'
 
 const REMOVAL_MS = 120_000
-/** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
+/** A test gets this much extra time for starting and removing the cluster, the final reads and the check. */
 const AROUND_MS = 180_000
 /**
  * The test timeout for one attempt of a scenario variant. It leaves room for containers, and for retries if the
@@ -33,8 +34,18 @@ const AROUND_MS = 180_000
  */
 const ATTEMPT_MS = 600_000
 
-/** The extra timeout for a run that lasts until its fault plans end, since each of their triggers may wait a long time. */
-const TRIGGERS_MS = 3_600_000
+/** Ordeal may wait for the recovery time this often. A standstill uses up such a wait, and must still end with a verdict. */
+const WAITS = {
+  /** An attempt has up to five tries, with three waits each. */
+  attempt: 15,
+  /** Each step of the closing phase has its own wait, and so has each node's turn as the leader. */
+  closing: 10,
+  node: 2,
+  /** A requested fault may come after `time`, and so may its two spares. */
+  request: 3,
+  /** This is for a run that lasts until its plans end, since each of their triggers may wait a long time. */
+  plans: 60,
+}
 
 /** Returns the test's timeout. It takes the planned run's `length`, because a fault plan may set a length that the options lack. */
 export function timeoutOf(
@@ -42,11 +53,17 @@ export function timeoutOf(
   length?: CellRunner['length'],
   forms = 1,
 ): number {
-  if (scenario) return forms * (ATTEMPT_MS + (recoveryTime ? 3 * duration('recovery-time', recoveryTime) : 0))
+  const recoveryMs = Math.max(RECOVERY_MS, recoveryTime ? duration('recovery-time', recoveryTime) : 0)
+  if (scenario) return forms * (ATTEMPT_MS + WAITS.attempt * recoveryMs)
+  const { timeMs = duration('time', time), nodes = 0, nemeses = [], untilPlansEnd } = length ?? {}
   const { quietMs = 0, watchMs = 0, withinMs = 0 } = workload === EVENTUALLY ? effectRulesOf(settings) : {}
-  const aroundMs = AROUND_MS + quietMs + watchMs + withinMs
-  const timeMs = length?.timeMs ?? duration('time', time)
-  return timeMs + overtimeMs(timeMs) + (length?.untilPlansEnd ? TRIGGERS_MS : 0) + aroundMs
+  const waits = WAITS.closing + WAITS.node * nodes + WAITS.request * nemeses.length + (untilPlansEnd ? WAITS.plans : 0)
+  const silenceMs = silenceMsOf(length?.settings) ?? 0
+  // Both the final reads and the search for late writes may wait out a silence.
+  const readingMs = 2 * (PATIENCE_MS + (silenceMs === Infinity ? 0 : silenceMs))
+  return (
+    timeMs + overtimeMs(timeMs) + waits * Math.max(recoveryMs, quietMs + watchMs + withinMs) + readingMs + AROUND_MS
+  )
 }
 
 /** Throws UsageError BAD_OPTION for an invalid time, so that it is reported before any test runs. */

@@ -103,5 +103,12 @@ describe('a plan as a value of run()', () => {
 
 it('gives each form of a test the time to wait out a stall', () => {
   const within = (recoveryTime) => timeoutOf({ scenario: 'all', recoveryTime }, undefined, 2)
-  expect(within('5m') - within(undefined)).toBe(2 * 3 * 300_000)
+  expect(within('5m') - within(undefined)).toBe(2 * 15 * 240_000)
+})
+
+it('gives a run the time to wait before each fault, and to read on for late messages', () => {
+  const within = (recoveryTime, more) => timeoutOf({ recoveryTime }, { timeMs: 10_000, nodes: 3, nemeses: [], ...more })
+  expect(within('10m') - within('5m')).toBeGreaterThan(5 * 300_000)
+  expect(within('5m', { nemeses: [{}, {}] }) - within('5m')).toBeGreaterThan(2 * 300_000)
+  expect(within('5m', { settings: { quiet: '1h' } }) - within('5m')).toBeGreaterThan(3_600_000)
 })
