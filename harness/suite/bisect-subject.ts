@@ -1,20 +1,21 @@
 import { crashText } from '../../reports/crash-sentences.ts'
+import { isDeathName } from '../core/doubts/doubt.ts'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { isExpected } from '../core/results/expectation.ts'
 import { findingNamed, findingsOfRun, type RunFinding, showsFinding } from '../core/results/finding.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Failure } from '../core/results/suite-result.ts'
-import type { Verdict } from '../core/verdict.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { requireStoredPlans } from '../execute/shrink/failed-run.ts'
+import { isAfterDeath } from '../run/servers/server-death.ts'
 import { readRun } from '../run/store/reader.ts'
 import { isRun, storedKind } from '../run/store/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
 import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import { outcomeWord, type Search } from './bisect-text.ts'
-import { bisectVersions, type Certainty } from './bisection.ts'
+import { type AttemptOutcome, bisectVersions, type Certainty } from './bisection.ts'
 import { cellRunner, runAsCell } from './cell-runner.ts'
 import { type Cell, requireFitting } from './cells.ts'
 import type { CellRun } from './judged-run.ts'
@@ -113,7 +114,7 @@ export async function searchBranch(
   const failures = new Map<string, Search['failures'][string]>()
   const obstacles = new Map<string, string>()
   let hasOtherVerdicts = false
-  const attempt = async (version: string, earlier: number, label: string): Promise<Verdict> => {
+  const attempt = async (version: string, earlier: number, label: string): Promise<AttemptOutcome> => {
     const { run, firstSeed, finding } = runners.get(version) as Runner
     try {
       const ran = await run((firstSeed + earlier) % SEED_COUNT, { ...prefixed(observer, () => `${label}: `), out })
@@ -128,6 +129,9 @@ export async function searchBranch(
     } catch (error) {
       if (observer.signal?.aborted || !(error instanceof EnvironmentError) || error.code === 'NO_ENGINE') throw error
       obstacles.set(version, errorForReport(error))
+      // An old version may only dislike the configuration, so its death proves nothing. But it may be the very failure that is sought.
+      const sought = finding?.name ?? anomaly
+      if (isAfterDeath(error) && (sought === undefined || isDeathName(sought))) return 'may have failed'
     }
     return 'unknown'
   }

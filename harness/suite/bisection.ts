@@ -15,6 +15,9 @@ export type Certainty = {
   readonly maxAttempts: number
 }
 
+/** An attempt `may have failed` if it ended without a verdict, but with signs of the failure. Its version can then fail, but not pass. */
+export type AttemptOutcome = Verdict | 'may have failed'
+
 type Counts = { [verdict in Verdict]: number }
 
 export type TestedVersion = Readonly<Counts> & {
@@ -40,7 +43,7 @@ export type Bisection = {
   readonly needed: number
 }
 
-type Tally = Counts & { readonly version: string; unknownInRow: number }
+type Tally = Counts & { readonly version: string; unknownInRow: number; mayFail: boolean }
 
 /**
  * If no reproduction rate is given, failing versions are rerun until this many runs were invalid, in order to estimate
@@ -69,7 +72,7 @@ export function attemptsNeeded(
 export async function bisectVersions(
   versions: readonly string[],
   certainty: Certainty,
-  attempt: (version: string, earlier: number) => Promise<Verdict>,
+  attempt: (version: string, earlier: number) => Promise<AttemptOutcome>,
 ): Promise<Bisection> {
   const tallies: readonly Tally[] = versions.map((version) => ({
     version,
@@ -77,6 +80,7 @@ export async function bisectVersions(
     invalid: 0,
     unknown: 0,
     unknownInRow: 0,
+    mayFail: false,
   }))
   // Divide the allowed error probability among the steps of the binary search, because one wrong step misleads all of
   // it.
@@ -95,7 +99,9 @@ export async function bisectVersions(
     const version = (measured ?? nextToTest(tested))?.version
     const next = tallies.find((tally) => tally.version === version)
     if (next === undefined) return { versions: tested, boundaries: gapsIn(tested).map(boundaryOf), needed }
-    const verdict = await attempt(next.version, attemptsOf(next))
+    const outcome = await attempt(next.version, attemptsOf(next))
+    const verdict = outcome === 'may have failed' ? 'unknown' : outcome
+    next.mayFail ||= outcome === 'may have failed'
     next[verdict] += 1
     next.unknownInRow = verdict === 'unknown' ? next.unknownInRow + 1 : 0
   }
@@ -110,9 +116,9 @@ function isExhausted(tally: Tally, { maxAttempts }: Certainty): boolean {
 }
 
 function testedOf(tally: Tally, needed: number, certainty: Certainty): TestedVersion {
-  const { unknownInRow: _, ...counts } = tally
+  const { unknownInRow: _, mayFail, ...counts } = tally
   if (tally.invalid > 0) return { ...counts, state: 'fails' }
-  if (tally.valid >= needed) return { ...counts, state: 'passes' }
+  if (tally.valid >= needed) return { ...counts, state: mayFail ? 'undecided' : 'passes' }
   return { ...counts, state: isExhausted(tally, certainty) ? 'undecided' : 'not needed' }
 }
 

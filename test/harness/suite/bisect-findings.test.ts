@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { because } from '../../../harness/core/doubts/doubt.ts'
+import { EnvironmentError } from '../../../harness/core/errors.ts'
 import { findingsOfRun } from '../../../harness/core/results/finding.ts'
 import { undecided } from '../../../harness/core/verdict.ts'
 import { searchBranch } from '../../../harness/suite/bisect-subject.ts'
@@ -46,6 +47,20 @@ describe('a bisection', () => {
     const [mine, other] = [crashed('crash-a-000001'), crashed('crash-b-000002')]
     const search = await bisected([other, mine], mine)
     expect([states(search), search.failures['1.0.1'].cause]).toEqual([['passes', 'fails'], 'n1, once: badmatch.'])
+  })
+
+  it.each([
+    [undefined, 'undecided'],
+    ['unexpected-exit', 'undecided'],
+    ['lost-write', 'passes'],
+  ])('for %s says of a version that died at one start: %s', async (anomaly, state) => {
+    const death = new EnvironmentError('NODE_DIED', 'n1 ended with exit code 2', { facts: { node: 'n1' } })
+    const run = async (seed) => (seed === 1 ? Promise.reject(death) : { verdict: 'valid', kinds: [] })
+    const runners = new Map([['1.0.0', { firstSeed: 1, run }]])
+    const options = { certainty: CERTAINTY, out: '.', anomaly }
+    const search = await searchBranch({ name: 'run', runners }, '1.0', ['1.0.0'], options, {})
+    expect(states(search)).toEqual([state])
+    expect(searchText(search, CERTAINTY).includes('n1 ended with exit code 2')).toBe(state === 'undecided')
   })
 
   it('of options counts any finding that fails a run', async () => {
