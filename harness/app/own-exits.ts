@@ -1,4 +1,7 @@
-/** Ordeal restarts an instance that exits, as a restart policy would. So the same rule excuses the exit: something that it needs was away. */
+/**
+ * Reports the instances of an application that exit by themselves. Ordeal restarts them, as a restart policy would, and applies the same rule: an
+ * exit is excused only if something that the instance needs was unavailable near that time.
+ */
 import type { ExitDetails } from '../contracts/watch.ts'
 import { isFatalSignal } from '../core/crashes/fatal-signal.ts'
 import { because, type Doubt } from '../core/doubts/doubt.ts'
@@ -16,7 +19,7 @@ type SeenFault = {
 
 type Application = { readonly handled: number }
 
-/** This name stands for all that an instance may need: the servers, and the instances of other programs. */
+/** One placeholder node that stands for everything an instance may need: the servers, and the instances of other programs. */
 const NEEDED = '*'
 
 const nowNs = (): number => performance.now() * 1e6
@@ -48,7 +51,7 @@ export class OwnExits {
     if (phase === 'healed') Object.assign(fault, { toNs: nowNs(), handled: this.#app.handled })
   }
 
-  /** `replicas` names all instances of this one's program. */
+  /** Notes an instance's exit, unless a fault explains it. `replicas` names all instances of the same program. */
   noteExit(
     { name: node, exposedMs }: { readonly name: string; readonly exposedMs: number },
     replicas: readonly string[],
@@ -60,7 +63,7 @@ export class OwnExits {
     const isSettingUp = handled === 0 && this.#faults.size === 0
     const exitNs = nowNs()
     const periods = [...this.#faults.values()].flatMap((fault) => this.#periodsOf(fault, node, replicas, handled))
-    // An instance may work with one server and notice only later that another was away, so its results do not end an absence.
+    // `servedNs` is left out, because results prove no recovery here: an instance may work with one server, and notice only later that another was down.
     const life = { startNs: exposedMs * 1e6, exitNs, reportedNs: exitNs, servedNs: undefined }
     const wasAway = wasAnyAway(periods, life, { node, needed: [NEEDED], called: [node], hasConsumers: true })
     if ((isSettingUp || wasAway) && !isFatalSignal(how, () => lines)) return
@@ -74,7 +77,7 @@ export class OwnExits {
     const hitsOnly = (names: readonly string[]) => nodes.length > 0 && nodes.every((each) => names.includes(each))
     // A stalled replica may hold a lock that this instance waits for, whereas a dead one holds nothing.
     if (hitsOnly(replicas)) return stopsNodes ? [] : [{ nodes: [node], fromNs, toNs, isStall: true }]
-    // A healed server may still be starting until an input has a result again.
+    // A server may still be starting after its heal, so it counts as unavailable until another input has had a result.
     return [{ nodes: [NEEDED], fromNs, toNs: fault.handled === handled ? Infinity : toNs }]
   }
 }

@@ -74,7 +74,7 @@ export interface AsyncCluster {
    * has it.
    */
   status?(): Promise<readonly NodeStatus[]>
-  /** Reports the exits that were left for later, because their watchers can wait. */
+  /** Checks now whether any server has exited, and notifies the watchers. Only a cluster that may delay such reports (see `canWait`) has it. */
   lookForExits?(): Promise<unknown>
   /** Returns the terms and roles that the nodes have reported so far, if the system has `reportsStatus`. */
   terms?(): readonly TermSpan[]

@@ -3,10 +3,9 @@ import type { ServerThread } from '../core/faults/held-lines.ts'
 import type { MessagePattern } from '../core/raft/message.ts'
 
 /**
- * `start` and `exit` are about a server's process, whether a fault or the server itself was the cause. `file` fires
- * when ordeal's file system suspends one of the server's calls, because a `trap` step asked for that. `held-line` fires when such a
- * step has stopped a thread at a log line. With `canWait`, a cluster that would have to poll may report an exit as late as
- * the next kill, or the end.
+ * `start` and `exit` are about a server's process, whether a fault or the server itself was the cause. `file` fires when ordeal's file system
+ * suspends one of the server's calls, because a `trap` step asked for that. `held-line` fires when such a step has stopped a thread at a log line.
+ * With `canWait`, a cluster that could find an exit only by polling may report it late: before the next kill, or at the end of the run.
  */
 export type Watched =
   | { readonly on: 'log'; readonly pattern: RegExp }
@@ -30,7 +29,7 @@ export type WatchedEvent = {
   readonly thread?: ServerThread
   /** A start or an exit has this if the engine or a supervisor starts the server again by itself. */
   readonly hasRestartPolicy?: true
-  /** An exit has this if the node went on running, and a supervisor inside it started the server again. */
+  /** An exit has this if only the server died, while its node kept running and a supervisor inside the node restarted the server. */
   readonly isInside?: true
   /** An exit has this if it came while the cluster was starting, and a restart policy started the server again. */
   readonly isAtStart?: true

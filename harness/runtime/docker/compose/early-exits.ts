@@ -59,7 +59,7 @@ export async function collectRestarts(
   return exits
 }
 
-/** Throws EnvironmentError NODE_DIED if the engine has restarted a project's only container, which cannot have waited for another. */
+/** Throws EnvironmentError NODE_DIED if the engine has restarted a project's only container. No missing service can excuse that exit. */
 export async function refuseRestartedAlone([only, ...others]: readonly Created[]): Promise<void> {
   if (only === undefined || others.length > 0 || !(await only.server.inspect()).RestartCount) return
   const lines = await lastLogLines(only.server, LOG_LINES)
