@@ -11,6 +11,7 @@ import {
 } from '../harness/core/results/expectation.ts'
 import { hasOnlyKnown } from '../harness/core/results/known.ts'
 import type { WriteDamage } from '../harness/core/results/missed-write.ts'
+import type { CheckedRecord } from '../harness/core/results/open-questions.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
@@ -69,7 +70,6 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
       const { outcome, verdict, totals, timings, violations, damage } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
       const missed = tries.slice(0, -1).flatMap((each) => whyNotReached(each.record) ?? [])
-      const deaths = deathsIn(record)
       return [
         {
           outcome,
@@ -79,8 +79,7 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
           seconds,
           missed,
           kinds: expectableIn(record),
-          ...(deaths.length > 0 && { deaths }),
-          ...(hasOnlyKnown([record], plan.known) && { isKnown: true as const }),
+          ...findingsOfAttempt(record, plan),
           ...(violations && { violations }),
           ...(damage && { damage: damage.kind }),
         },
@@ -88,6 +87,15 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
     }),
     shown: firstOfWorst(last) ?? last.find(({ record }) => record.crashes?.found.length) ?? last.at(-1),
   }
+}
+
+/** Returns the fields of an attempt's result that `known` and `expect` need, because the attempt's record may not be kept. */
+export function findingsOfAttempt(
+  record: CheckedRecord,
+  { known }: AttemptSpec,
+): Pick<AttemptResult, 'deaths' | 'isKnown'> {
+  const deaths = deathsIn(record)
+  return { ...(deaths.length > 0 && { deaths }), ...(hasOnlyKnown([record], known) && { isKnown: true }) }
 }
 
 function crashedTries(tries: readonly KeptTry[]): readonly CrashedTry[] {

@@ -2,8 +2,11 @@
 import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
 import type { FormAttempts } from '../../reports/form-attempts.ts'
+import type { RunFacts } from '../contracts/checker.ts'
 import type { Case } from '../core/case.ts'
+import type { History } from '../core/history/history.ts'
 import { namesAnomaly } from '../core/known-option.ts'
+import type { RunRecord } from '../core/results/record.ts'
 import type { Expectation } from '../core/scenario.ts'
 import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
@@ -16,12 +19,16 @@ import type { CaseRun } from '../simulator/campaign/run-case.ts'
 import type { FinishedRun } from './finished-run.ts'
 import type { PreparedAttempt } from './guarantees/prepare-attempts.ts'
 
-export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): FinishedRun['record'] {
+export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): RunRecord {
   const facts = factsOfRun(
     { ...run, scenario: record.scenario },
     whyNotRecovered(record),
     record.declared?.inForce?.readBack,
   )
+  return withHiddenInRecord(record, history, facts)
+}
+
+export function withHiddenInRecord(record: RunRecord, history: History, facts: RunFacts): RunRecord {
   // The closing phase settles the question of losses only if one of the workload's checkers has counted them.
   const isCounted = record.closing !== undefined && record.results.some(({ totals }) => totals?.lost !== undefined)
   return withHiddenAnomalies(record, { ...facts, hasClosingPhase: isCounted || undefined }, () => history)

@@ -10,12 +10,14 @@ import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import { beforeClosing, shownHistory } from '../../core/history/before-closing.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import { hasOnlyKnown } from '../../core/results/known.ts'
 import { assertOptionNames, type CheckOptions, refuseJobs, withinBudget } from '../../execute/check/check-options.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { planPathIn } from '../../execute/finished-run.ts'
 import { judgeStored, lacksPlugins } from '../../execute/guarantees/stored-attempt.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import { admit, type OpenedAttempt, type OpenedRun, openStored, storedRecord } from '../../execute/stored-folder.ts'
+import { withKnownInStored } from '../../execute/with-known.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { untrustedDemands } from '../../plugins/trust.ts'
 import { readRunHistory, type StoredRun } from '../../run/store/reader.ts'
@@ -76,7 +78,10 @@ async function checkRun(run: OpenedRun, path: string, options: CheckOptions, bud
     printMessage(
       `note: the last line of ${lastFile} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
     )
-  const record = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
+  const judged = canJudge ? run.judge(atLevel(run, options), history, checker, budget) : storedRecord(run)
+  // `known` accepts only a finished run that all its checkers have judged, since the missing part could hide something else.
+  const isComplete = canJudge && run.record !== undefined && checker === undefined
+  const record = isComplete ? withKnownInStored(judged, history) : judged
   const reportPath = join(directory, 'report.html')
   const page = { ...planPathIn(directory), ...(existsSync(reportPath) && { reportPath: displayPath(reportPath) }) }
   if (json === true) print(jsonReport(record))
@@ -139,5 +144,5 @@ async function checkAttempt({ directory, spec }: OpenedAttempt, options: CheckOp
   const colour = coloursOn(process.stdout)
   if (json === true) print(`${JSON.stringify(record)}\n`)
   else printColoured(guaranteesText(record.plan, [[{ record, folder: directory }]], colour))
-  return EXIT[record.verdict]
+  return hasOnlyKnown([record], spec.known) ? EXIT.valid : EXIT[record.verdict]
 }

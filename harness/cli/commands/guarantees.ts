@@ -227,5 +227,5 @@ export async function repeatAttempt(
   if (isJson) print(`${JSON.stringify(form.shown?.record)}\n`)
   else printColoured(formText(form, coloursOn(process.stdout)))
   if (opens) openAttempt(form)
-  return EXIT[resultOf(form).verdict]
+  return form.results[0]?.isKnown ? EXIT.valid : EXIT[resultOf(form).verdict]
 }

@@ -3,7 +3,7 @@
  * threads can judge thousands and return just the outcomes. An attempt whose files are wanted is simply run again.
  */
 
-import type { AttemptResult } from '../../../reports/form-attempts.ts'
+import { type AttemptResult, findingsOfAttempt } from '../../../reports/form-attempts.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
@@ -86,7 +86,7 @@ export function simulate(
       ...(judged.damage && { damage: judged.damage.kind }),
       ...(isByMonitors && { isByMonitors }),
     }
-    const kinds = verdict !== 'valid' && { kinds: expectableIn(judged) }
+    const kinds = verdict !== 'valid' && { kinds: expectableIn(judged), ...findingsOfAttempt(judged, prepared.spec) }
     return { outcome, verdict, totals, tries: attempt, seconds: timings.scriptMs / 1000, ...missed, ...kinds, ...found }
   }
 }

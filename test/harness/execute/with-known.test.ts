@@ -28,6 +28,16 @@ describe('`known` outside a suite', () => {
     expect(await recordWith(names)).toMatchObject({ verdict: 'invalid', expectationMet: true })
   })
 
+  it('also decides the exit code of `ordeal check`, which searches for what a known anomaly hides', async () => {
+    const known = { 'stale-read': 'a link', nonlinearizable: 'a link' }
+    const { directory } = await run({ ...BROKEN, seed: 1, known, out: temporaryFolder() })
+    expect((await ordealHere(['check', directory])).exitCode).toBe(0)
+    const anomalies = [{ name: 'garbage-read', sentence: 'a read returned 7, which nobody wrote', ops: [] }]
+    const search = vi.spyOn(linearizability, 'findHidden').mockReturnValue({ anomalies })
+    onTestFinished(() => search.mockRestore())
+    expect((await ordealHere(['check', directory])).exitCode).toBe(1)
+  })
+
   it('passes attempts only if it lists the findings of each', () => {
     const crashed = (name) => {
       const results = [undecided('servers', { ...because('crash', 'n1 logged a crash'), name })]

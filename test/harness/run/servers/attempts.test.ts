@@ -142,6 +142,13 @@ describe('a user accepts the exits of attempts', () => {
     expect((await guarantees('restarts:usual', '--expect', 'unknown:unexpected-exit')).exitCode).toBe(0)
   })
 
+  it('with --known, also when the attempt is checked or run again', async () => {
+    const { exitCode, folders } = await guarantees('restarts:usual', '--known', 'unexpected-exit=It panics.')
+    const checked = await ordealHere(['check', folders[0]])
+    const repeated = await ordealHere(['run', folders[0], '--out', temporaryFolder()])
+    expect([exitCode, checked.exitCode, repeated.exitCode]).toEqual([0, 0, 0])
+  })
+
   it('with `known` in a suite, which otherwise quotes the last lines', async () => {
     const suite = (more) => {
       const file = join(temporaryFolder(), 'suite.yaml')
