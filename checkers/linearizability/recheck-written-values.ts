@@ -46,6 +46,7 @@ function partsOf(
 
 function namesIn(calls: readonly Call[], isList: boolean): ReadonlySet<string> {
   const byValue = Map.groupBy(calls, ({ written }) => written)
+  const byReplaced = Map.groupBy(calls, ({ replaced }) => replaced)
   const writesOf = (value: Json) => (byValue.get(value) ?? []).filter(({ hasFailed }) => !hasFailed)
   const names = new Set<string>()
   for (const { shown, end, replaced } of calls) {
@@ -55,7 +56,7 @@ function namesIn(calls: readonly Call[], isList: boolean): ReadonlySet<string> {
         names.add(earlier.length === 0 ? 'garbage-read' : 'aborted-read')
     }
     const writes = replaced === undefined ? 0 : writesOf(replaced).length
-    if (writes > 0 && calls.filter((call) => call.replaced === replaced).length > writes) names.add('lost-update')
+    if (writes > 0 && (byReplaced.get(replaced)?.length ?? 0) > writes) names.add('lost-update')
     if (!isList) continue
     const once = shown.filter((element) => writesOf(element).length === 1)
     const appends = [...new Set(once)].flatMap(writesOf)
