@@ -26,7 +26,7 @@ export async function bundleRun(given: string, out?: string): Promise<string> {
   return target
 }
 
-/** Up to 0.8.0, copies of code kept their secrets. They cannot be hidden now, because hashes cover the copies and reports quote them. */
+/** Up to 0.8.0, a run's copies of code kept their secrets. Those cannot be removed afterwards, because hashes cover the copies and reports quote them. */
 function refuseSecretsInCode(directory: string, files: readonly string[]): void {
   const copies = files
     .filter((file) => /^(plugins|nemeses)\//.test(file))

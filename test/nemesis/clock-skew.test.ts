@@ -16,7 +16,7 @@ describe.each(['wall-jump', 'wall-drift', 'wall-strobe', 'clock', 'clock-jump'])
     new Set(family.apply({ id: 0, fault, hit: NODES, nodes: NODES }).map(({ nodes, ...step }) => JSON.stringify(step)))
       .size
 
-  it('give each node another amount', () => {
+  it('give each node a different skew', () => {
     expect(new Set(drawn({}, 'all').map(amountsOf))).toEqual(new Set([5]))
   })
 

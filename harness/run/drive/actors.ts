@@ -127,7 +127,7 @@ export function createActors(
     }
   }
   const begin = (ofDriver: Host): void => {
-    // A simulated cluster without plans must be garbage before the check.
+    // A simulated run without plans keeps no reference to the host, so that its cluster can be garbage-collected before the check.
     if (plans !== undefined || runtime.kind !== 'sim') host.driver = ofDriver
     startPlans()
   }

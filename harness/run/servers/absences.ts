@@ -1,4 +1,7 @@
-/** Remembers when nodes were away from each other. Only then may a service log a lost connection, or exit and rely on its restart policy. */
+/**
+ * Records when nodes were "away": dead, starting, stalled or cut off from each other. Only near such a period may a service log a lost connection, or
+ * exit and rely on its restart policy.
+ */
 import { knownFamily } from '../../../nemesis/index.ts'
 import type { PortName, PortStep } from '../../contracts/ports.ts'
 import type { FaultPhaseValue } from '../../core/history/op.ts'
@@ -18,18 +21,18 @@ export type AwayPeriod = {
   readonly failsFiles?: boolean
 }
 
-/** What one service needs, and how ordeal can tell that it has that again. */
+/** The nodes that one service depends on, and what shows that they serve again after a fault. */
 export type Needs = {
   readonly node: string
   readonly needed: readonly string[]
-  /** Clients call these nodes, so a real request tests their readiness. Any other node may seem ready long before it serves. */
+  /** The nodes that clients call, whose readiness is therefore tested by a real request. Any other node may seem ready long before it serves. */
   readonly called: readonly string[]
-  /** A service that only publishes or consumes in the background may answer requests without its broker. */
+  /** If true, the service may use its broker only in the background. That it answers requests then does not show that the broker is back. */
   readonly hasConsumers: boolean
 }
 
 const STALLING: readonly PortName[] = ['process', 'lines', 'cpu', 'clock', 'wall-clock']
-/** The steps of these ports are over when they return, as is a kill. The server's exit and start show how long it was dead. */
+/** A step of these ports ends when it returns, as a kill does. How long a server then stays dead is recorded from its exit and its next start. */
 const BRIEF: readonly PortName[] = ['resets', 'inside', 'admin', 'shutdown']
 const LASTING: readonly string[] = ['pause', 'hold', 'squeeze', 'set', 'jump', 'drop', 'slow', 'fill']
 
@@ -57,7 +60,7 @@ export class Absences {
     const isBrief = isKill || BRIEF.includes(step.port)
     this.all.push(...[[], ...(isBrief ? places : [])].map((nodes) => absenceOf(nodes, doneNs)))
     if (isBrief) return
-    // A step without a fault's number is undone node by node.
+    // A step with a fault id is healed as a whole. Any other, such as a pause, is healed node by node.
     const parts = 'fault' in step ? [[step.fault, places] as const] : places.map((nodes) => [nodes, [nodes]] as const)
     for (const [part, hit] of parts) {
       const id = `${step.port} ${part}`
@@ -102,7 +105,7 @@ export function endsProcesses(type: string): boolean {
   return knownFamily(type)?.effects?.includes('stops-node') === true
 }
 
-/** Returns true if one of these periods took something from the service that it needs, near the end of this life. */
+/** Returns true if something that the service needs was away in one of these periods, close enough to the exit that ended this life. */
 export function wasAnyAway(periods: readonly AwayPeriod[], life: Life, needs: Needs): boolean {
   const { node, needed } = needs
   const matters = ({ nodes, isStall }: AwayPeriod): boolean =>
@@ -111,8 +114,8 @@ export function wasAnyAway(periods: readonly AwayPeriod[], life: Life, needs: Ne
 }
 
 /**
- * A running service may notice a broken connection only when it next uses it. One that started after the absence has no such
- * connection, so it is excused only until there is a sign that the other node serves.
+ * A running service may notice a broken connection only when it next uses it. So its exit is excused for a while after the period. A service that
+ * started after the period has no such connection, and is excused only until the other node is seen to serve.
  */
 function isNear({ nodes, fromNs, toNs, isDead }: AwayPeriod, life: Life, { called, hasConsumers }: Needs): boolean {
   const { startNs, exitNs, reportedNs, servedNs = -Infinity } = life

@@ -39,8 +39,8 @@ export function isUnneeded(role: NodeRole | undefined): boolean {
 }
 
 /**
- * Returns what a node may need. A server needs no application, and an application needs none of its own replicas. A supervisor
- * `isInside` the node, such as Patroni, does follow the replicas, and restarts its server when another one takes over.
+ * Returns the nodes that this node may depend on. A server depends on no application, and an application does not depend on its own replicas. The
+ * exception is a supervisor inside the node (`isInside`), such as Patroni, which restarts its server when another replica takes over.
  */
 export function needsOf(subject: WatchedServers, nodes: readonly string[], node: string, isInside: boolean): Needs {
   const { roles } = subject.scenario

@@ -15,7 +15,7 @@ export type Life = {
   readonly reportedNs: number
   /** When the node last served a request, in this life or an earlier one. It is absent if that cannot be observed. */
   readonly servedNs: number | undefined
-  /** The node went on running, and a supervisor inside it started the server again. */
+  /** Only the server died. Its node kept running, and a supervisor inside the node restarted the server. */
   readonly isInside?: true
   /** The server was found dead at `exitNs`, and no kill had hit it. */
   readonly isFoundLate?: true
@@ -29,7 +29,7 @@ type Strain = { readonly excuse: Excuse | 'kill'; readonly fromNs: number; reado
 
 /** A node that still serves this long after a fault has survived it. */
 export const SURVIVED_NS = 5e9
-/** A real node that no client calls any more has survived a fault after this time. */
+/** This long after its end, a fault explains no exit of a real node, even if no request has shown that the node survived it. */
 export const LONG_AGO_NS = 2 * AFTERMATH_NS
 
 /** The causes for one node. They are matched after the run, because an exit may be reported before or after its action returns. */
@@ -67,7 +67,7 @@ export class Causes {
     const repeats = excuse === 'partition' || (this.#rules.isReal && /^(fail|fill)/.test(step.do))
     const strain = { excuse, fromNs: action.beganNs, repeats, toNs: Infinity }
     this.#strains.add(strain)
-    // A server may read a damaged part at any later time, whereas it meets a wiped or older folder when it starts and rejoins.
+    // Corrupt data may be read at any later time, so that excuse never ends. A wiped or restored folder is read at the next start, which ends it.
     if (excuse !== 'data' || isReplaced) this.#inForce.set(id, strain)
   }
 

@@ -1,4 +1,4 @@
-/** Remembers what ordeal did to a cluster, and says whether that explains an error in a node's log by its kind and its time. */
+/** Records what ordeal did to a cluster, and decides whether that explains an error in a node's log. The error's kind and time must both match. */
 import type { PortStep } from '../../contracts/ports.ts'
 import type { ErrorKind } from '../../core/crashes/expected.ts'
 import { isClientOp, type Op } from '../../core/history/op.ts'
@@ -38,7 +38,7 @@ export class CrashCauses {
     const isCommand = step.do === 'run'
     if (isCommand || step.port === 'shutdown' || /^(kill|power)/.test(step.do)) add('killed', PROMPTLY_NS)
     if (isCommand) add('io', AFTERMATH_NS)
-    // A power loss is not among these, because a file that is missing after it is the server's mistake.
+    // Corruption explains file errors from then on. A power loss does not, because a file that is missing afterwards is the server's mistake.
     if (/^(flip|truncate)$/.test(step.do)) add('io', Infinity)
     if (step.port === 'data' && step.do !== 'backup') for (const node of step.nodes) this.#noteReplaced(node, beganNs)
     if (step.port === 'process' && step.do === 'start') for (const node of step.nodes) this.#noteStart(node, doneNs)
@@ -47,7 +47,7 @@ export class CrashCauses {
   noteDamage(nodes: readonly string[], from: number): void {
     for (const node of nodes) {
       const span = this.#add({ cause: 'damage', nodes: [node], from, to: Infinity })
-      // A fault that has just replaced the node's data does no lasting damage.
+      // If this fault is a wipe or a restore, its damage is not permanent, so the span ends with the other spans of that replacement.
       const replaced = this.#replaced.get(node)
       if (replaced?.startNs === undefined) replaced?.spans.push(span)
     }
@@ -58,7 +58,8 @@ export class CrashCauses {
     if (!isClientOp(op)) return
     if (op.type === 'ok') this.#noteServed(op.node ?? '', op.time)
     if (op.type !== 'info') return
-    // Ordeal closes a client that got no answer. The error that left it without one came earlier, and is not explained by this.
+    // Ordeal closes a client after an unknown outcome, and the server may log that lost connection. This excuses only later lines, since an earlier
+    // error may be why the client got no answer.
     if (this.#hangUp === undefined || this.#hangUp.to < op.time)
       this.#hangUp = this.#add({ cause: 'lost-peer', from: op.time, to: op.time })
     this.#hangUp.to = op.time + PROMPTLY_NS
@@ -78,7 +79,7 @@ export class CrashCauses {
     }
     const onClock = (timeNs: number): number => zeroMs + timeNs / 1e6
     for (const span of this.#spans) this.#settled.push({ ...span, from: onClock(span.from), to: onClock(span.to) })
-    // If no recorded call has succeeded, nothing shows when the start was over, or what other clients did.
+    // Connections may fail while the cluster starts, which is until the first successful call. If there was none, that covers the whole history.
     const startedMs = onClock((this.#firstServedNs ?? this.#lastNs) + STAMP_DELAY_NS)
     this.#settled.push({ cause: 'lost-peer', from: this.#endMs, to: startedMs })
     this.#endMs = onClock(this.#lastNs)
@@ -101,15 +102,15 @@ export class CrashCauses {
   }
 
   /**
-   * Returns true if the line is known to follow a fault beyond the promises on this very node, or to come just before an exit with
-   * which the server may answer a partition or a wrong clock.
+   * With 'damage', returns true if the line follows a fault beyond the promises on this node. With 'exit', returns true if it comes just before an
+   * exit that a partition or a clock fault explains. A line without a timestamp never counts.
    */
   isNear(cause: 'damage' | 'exit', node: string, stamp: string): boolean {
     const times = timesOf(stamp)
     return times !== undefined && this.#has(cause, node, ...times)
   }
 
-  /** A server meets a wiped or older folder when it starts and rejoins, so these spans end as they do for its exits (causes.ts). */
+  /** A server reads a wiped or restored folder when it starts and rejoins. So that explains errors for as long as it explains an exit (causes.ts). */
   #noteReplaced(node: string, from: number): void {
     for (const span of this.#replaced.get(node)?.spans ?? []) span.to = Math.min(span.to, from)
     this.#replaced.set(node, { spans: [this.#add({ cause: 'io', nodes: [node], from, to: Infinity })] })

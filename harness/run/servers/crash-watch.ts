@@ -9,7 +9,7 @@ import { type LogPattern, regExpOf } from '../../core/log-pattern.ts'
 import type { NodeRole } from '../../core/roles.ts'
 import { linesOfLog } from '../store/log-file.ts'
 import type { AwayPeriod } from './absences.ts'
-import type { WatchedServers } from './applications.ts'
+import { isUnneeded, type WatchedServers } from './applications.ts'
 import { CrashCauses, type EndedLife } from './crash-causes.ts'
 
 export type CrashFindings = { readonly crashes?: Crashes | undefined; readonly doubts: readonly Doubt[] }
@@ -66,7 +66,7 @@ export class CrashWatch {
         this.#readLog(log, { node, zeroMs, fail, ignore }, tally)
       } catch (error) {
         if (!(error instanceof Error && 'syscall' in error)) throw error
-        // Some nodes have no log at all, such as those of --servers. That is a gap only if the user has asked for their logs.
+        // Some nodes have no log at all, such as those of --servers. That makes the run unknown only if the user explicitly asked to check the logs.
         const hasNone = 'code' in error && error.code === 'ENOENT'
         const isAsked = scenario.failsOnCrash === true || fail.size > 0
         if (hasNone ? isAsked : isNeeded) unread.add(whyUnsaved ?? messageOf(error))
@@ -130,7 +130,7 @@ export class CrashWatch {
 
 /** A service such as a dashboard is not under test, and may also exit at any time. Its own patterns show that the user cares. */
 function isTested(role: NodeRole | undefined): boolean {
-  return role?.logs !== undefined || !(role?.kind === 'bystander' || role?.needed === 'no')
+  return role?.logs !== undefined || !isUnneeded(role)
 }
 
 /** Podman 4 stamps whole seconds, which cannot say whether a report came before a fault or after it. */

@@ -1,4 +1,4 @@
-/** An error may end a run before it has a verdict. If a server had died by then, that is a finding, and no other try may replace it. */
+/** An error may end a run before it has a verdict. If a server had died by then, the run must not be retried, since that would hide the death. */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import type { ServerWatch } from './server-watch.ts'
@@ -12,7 +12,7 @@ export function isAfterDeath(error: unknown): boolean {
   return (error.code === 'NODE_DIED' && node !== undefined) || exited !== undefined || option === '--start'
 }
 
-/** Adds the unexplained exits to the error, which may blame something else for what they have caused. */
+/** Rethrows the error with any unexplained exits added to its message, because such an exit may be the real cause of the error. */
 export async function rejectWithExits(
   error: unknown,
   servers: ServerWatch,

@@ -67,7 +67,7 @@ export class ServerWatch {
   }
 
   begin(host: Host): void {
-    // Among a user's containers, another one may have a restart policy and need this one, so it matters when each is back.
+    // In a user's cluster, one container may exit while another is down. To excuse that, ordeal must know when each container is ready again.
     const { attached, maxOutageMs } = this.#subject.scenario
     const asksAll = this.#servers.size > 1 && attached !== undefined && attached.servers === undefined
     // Only a limit on outages needs the exact time of an exit.

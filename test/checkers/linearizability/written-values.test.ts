@@ -34,7 +34,7 @@ describe('a run with weak reads', () => {
     ['lost-update', 'plain-register', [write(1), cas(1, 2), cas(1, 3), 'final', read(3)]],
     ['duplicate-element', 'list', [append(1), 'final', read([1, 1])]],
     ['nonlinearizable', 'list', [append(1), append(2), 'final', read([2, 1])]],
-  ])('still has a %s in %s', (anomaly, name, sample) => {
+  ])('still reports a %s in %s', (anomaly, name, sample) => {
     expect(foundIn(name, sample)).toEqual([anomaly])
   })
 

@@ -161,7 +161,7 @@ describe('under a retention', () => {
     expect(check(`${SENT}\nfinal\n1 poll 0-3 1 _ 3`, within(100)).verdict).toBe('invalid')
   })
 
-  it('other anomalies stay', () => {
+  it('other anomalies are still reported', () => {
     const { anomalies } = check(`${SENT}\nfinal\n1 poll 0-4 _ 2 3 3`, within(100))
     expect(anomalies.map(({ name }) => name)).toEqual(['duplicate'])
   })

@@ -141,7 +141,7 @@ describe('a key that lacks its last value', () => {
     expect(verdictAfter(tombstone, resending)).toMatchObject({ verdict: 'unknown', doubts, totals: { lost: 0 } })
   })
 
-  it('is lost if the key had no tombstone, or the producer sends nothing twice', () => {
+  it('is lost if the key had no tombstone, or if the producer never resends', () => {
     expect(verdictAfter(value, resending).names).toEqual(['lost-write'])
     expect(verdictAfter(tombstone, {}).names).toEqual(['lost-write'])
   })

@@ -8,7 +8,7 @@ import { describeWithEngine } from '../engine-gate.ts'
 describeWithEngine(
   'a disk fault on a compose file',
   () => {
-    it('needs no kill beside it, even if a server exits', { timeout: 240_000 }, async () => {
+    it('runs without the fault kill, even if a server exits', { timeout: 240_000 }, async () => {
       expect(await problemOf('compose file', 'disk', temporaryFolder())).toBeUndefined()
     })
   },

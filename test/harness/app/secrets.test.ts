@@ -16,7 +16,7 @@ afterEach(() => {
   for (const name of Object.keys(process.env)) if (name.startsWith('ORDEAL_SECRET_')) delete process.env[name]
 })
 
-it('stores a command without the value of STRIPE_KEY, and gives its cell an identity against which no guess can be tested', async () => {
+it('stores a command without the value of STRIPE_KEY, and keeps that value out of the digest that identifies its cell', async () => {
   const runWith = async (key) => {
     const typed = { app: `STRIPE_KEY=${key} ./billing {brokers}`, results: `list-charges ${key}` }
     return (await loadRunPreparer({ system: 'kafka', from: 'orders', ...typed })).prepareOffline(1)

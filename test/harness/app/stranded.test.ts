@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { Ledger } from '../../../harness/app/ledger.ts'
 import { StrandedWork } from '../../../harness/app/stranded.ts'
 
-it('the next fault waits for an overtaken input, once it is later than any other has been', () => {
+it('the next fault waits for an overtaken input only if it is delayed longer than any earlier one was', () => {
   let nowMs = 1
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
   onTestFinished(() => clock.mockRestore())

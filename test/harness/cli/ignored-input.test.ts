@@ -77,7 +77,7 @@ describe('a suite', () => {
     expect(() => cellsOf({ nemesis: 'risks' })).toThrow('maxOutage applies to no cell')
   })
 
-  it('blames the flag, and no line, for a --time that applies to none', async () => {
+  it('names the flag, and not a line of the file, if --time applies to none of its cells', async () => {
     const path = join(temporaryFolder(), 'suite.yaml')
     writeFileSync(path, 'system: etcd\nnemesis: risks\n')
     const [exitCode, text] = await refusalOf(`suite ${path} --time 20s`)

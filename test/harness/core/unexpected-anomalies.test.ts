@@ -46,7 +46,7 @@ describe('an expected anomaly', () => {
     expect(meets(name, found)).toBe(true)
   })
 
-  it('does not excuse the loss of another attempt, whose record is gone', () => {
+  it('does not excuse a loss in another attempt whose record was not kept', () => {
     const expected = expectationOf('invalid:stale-read')
     const kinds = ['stale-read', 'lost-write']
     expect(meetsExpectation(expected, 'invalid', [recordOf(['stale-read'])], { kinds })).toBe(false)

@@ -29,7 +29,7 @@ describe('a copy of code', () => {
     ].map((code, i) => [code, `Zq8madeUp${i}x`]),
   )('lacks the secret in %s', (code, secret) => expect(copyOf(code.replace('#', secret))).toBe(code))
 
-  it('keeps a name that is spelled like a secret', () => {
+  it('keeps an identifier that is spelled like a secret', () => {
     const code = "const password = 'madeUpSesame'; login({ madeUpSesame: 1 }, `${madeUpSesame}`) // madeUpSesame"
     expect(copyOf(code)).toBe("const password = '#'; login({ madeUpSesame: 1 }, `${madeUpSesame}`) // #")
   })
@@ -80,7 +80,7 @@ describe('the command of a plan', () => {
     expect(() => requireStorable('BILLING_KEY=7f3a9c21made ./charge')).toThrow('seems to contain a password')
   })
 
-  it('may repeat what another command gives to a name that need not mean a secret', () => {
+  it('may contain a value that another command assigns to a name that only suggests a secret', () => {
     noteSecrets({}, ['LOCK_KEY=made-up-lock ./app'])
     expect(() => requireStorable('./drop made-up-lock')).not.toThrow()
   })

@@ -33,7 +33,7 @@ describe('the version of RabbitMQ', () => {
     expect(await cell.getImages({})).toMatchObject({ version: '4.2.5' })
   })
 
-  it('is not replaced by an older one if its image cannot be had', async () => {
+  it('is not replaced by an older one if its image is unavailable', async () => {
     const { pulls } = await engineWith('4.0.5')
     await expect((await cellRunner({ system })).getImages({})).rejects.toMatchObject({ code: 'IMAGE_MISSING' })
     expect(JSON.stringify(pulls)).not.toContain('4.0.5')

@@ -60,7 +60,7 @@ async function suiteOf(definition, ...options) {
 /** This run has a lost update and stale reads. Its totals count a lost write, and a suite also finds `nonlinearizable`. */
 const LOST_UPDATE = { rate: 50, seeds: [9], settings: ALONE, nemesis: 'failover' }
 
-it('a loss meets `expect`, a lesser anomaly beside it does not, and an unmet one says what was found', async () => {
+it('a run with a loss passes if it expects that loss, but not if it expects a lesser anomaly, and then says what it found', async () => {
   const expecting = ['lost-write', 'stale-read', 'garbage-read'].map((name) => ({ expect: `invalid:${name}` }))
   const [plain, lost, lesser, unmet] = await suiteOf({ ...LOST_UPDATE, include: [{ name: 'plain' }, ...expecting] })
   expect([plain.failure.kind, plain.found]).toEqual(['lost-write', expect.arrayContaining(['nonlinearizable'])])

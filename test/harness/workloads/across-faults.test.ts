@@ -32,7 +32,7 @@ describe.each(['register', 'plain-register', 'counter', 'plain-set', 'list'])('%
     expect(written(before).intersection(written(after)).size).toBe(3)
   })
 
-  it('keeps its share of writes right after a fault, until some have ended', () => {
+  it('keeps its usual share of writes right after a fault, until a few writes have completed', () => {
     const [, unanswered] = outage(name, ['ok', undefined])
     const writes = (ops) => ops.filter(({ f }) => f !== 'read').length
     expect(writes(unanswered)).toBeGreaterThan(0.7 * writes(before))

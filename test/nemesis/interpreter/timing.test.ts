@@ -196,7 +196,7 @@ describe('a key that would have no effect', () => {
     await expect(staged([step])).rejects.toThrow(message)
   })
 
-  it.each(['one', 'n2'])('is not `within` on a step that kills %s', (kill) => {
+  it.each(['one', 'n2'])('does not include `within` on a step that kills %s', (kill) => {
     return expect(staged([{ at: '1s', kill, within: '10s', for: '1s' }])).resolves.not.toHaveProperty(
       'reason',
       expect.any(String),

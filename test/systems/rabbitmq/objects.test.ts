@@ -59,7 +59,7 @@ async function onFakeBroker(value) {
   return { server, call: async (f) => (await client.invoke({ f, key: 'k1', value }, 5_000)).value }
 }
 
-it('each creation of a queue has another id, which is among its arguments', async () => {
+it('each creation of a queue gets a new id, which is encoded in its arguments', async () => {
   const { server, call } = await onFakeBroker({ kind: 'queue' })
   const ids = [(await call('make-object')).id, (await call('make-object')).id]
   expect(new Set(ids).size).toBe(2)
@@ -79,7 +79,7 @@ describe('a queue that outlives its owner', () => {
   it.each([
     ['exclusive queue', true],
     ['auto-delete queue', false],
-  ])('is an %s whose node may have restarted, so whether it is abandoned is %s', async (kind, isAbandoned) => {
+  ])('is marked, as an %s whose node may have restarted, with isAbandoned: %s', async (kind, isAbandoned) => {
     const { server, call } = await onFakeBroker({ kind, isOwned: true })
     await call('make-object')
     for (const peer of server.peers) peer.cut()

@@ -76,7 +76,7 @@ describe('a SQL client', () => {
   })
 })
 
-it("every table has ordeal's prefix, so that none of an attached database is taken for it", () => {
+it("every table has ordeal's prefix, so that a run never uses a table of the user in an attached database", () => {
   const statements = [...CREATE_TABLES, ...CREATE_GATE, select(4), accessNamed('whole-table').query(['r', 4, null]).sql]
   for (const sql of statements) expect(sql).toMatch(/(EXISTS|FROM) ordeal_/)
 })

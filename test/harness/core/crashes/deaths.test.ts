@@ -36,7 +36,7 @@ describe('a death by a signal or by lack of memory', () => {
     'Runtime terminating during boot (terminating)',
   ])('is not %s', (line) => expect(readLogs({ n1: `${line}\n` }).crashes).toBeUndefined())
 
-  it('is no second crash after the reason for it', () => {
+  it('is not counted again if the server has just logged why it dies', () => {
     const lines = [
       `${REDIS} Guru Meditation: Unknown set type #t_set.c:8`,
       `${REDIS} Redis 6.0.0 crashed by signal: 11`,
@@ -84,7 +84,7 @@ describe('a crash that its server may survive', () => {
     ['Fatal glibc error: cannot get entropy', 'Fatal glibc error: cannot get entropy'],
   ])('is read from %s', (text, what) => expect(described(text)).toEqual([what]))
 
-  it("is one for each of MongoDB's invariants, whatever follows them", () => {
+  it("is counted once for each of MongoDB's failed invariants, whatever fatal lines follow", () => {
     const death = (expr) => [
       mongodb('Invariant failure', { expr, file: 'src/mongo/votes.cpp' }),
       mongodb('\n\n***aborting after invariant() failure\n\n'),

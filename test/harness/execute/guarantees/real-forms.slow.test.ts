@@ -182,7 +182,7 @@ it('forgives an error of the environment that does not recur alone', async () =>
   expect([ended.length, error]).toEqual([4, undefined])
 })
 
-it('does not forgive the death of a server beside other jobs', async () => {
+it('does not blame the death of a server on the load of other jobs', async () => {
   const died = () => {
     throw new EnvironmentError('NODE_DIED', 'n1 ended', { facts: { node: 'n1' } })
   }

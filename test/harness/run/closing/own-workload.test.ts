@@ -69,7 +69,7 @@ describe.each([
   })
 })
 
-it('the built-in checkers beside an own one also judge the resumed writes, if the reads can run twice', () => {
+it('in a workload with its own checker, the built-in ones also judge the resumed writes, if the final reads can run twice', () => {
   const changes = { ...overwriting, checkers: ['last-write', 'linearizability', 'stats'] }
   const { anomalies } = inSimulator('plain-register', { ...dropsWrites, fromMs: END_MS + 5 }, { changes })
   expect([...new Set(anomalies)]).toEqual(['lost-write'])

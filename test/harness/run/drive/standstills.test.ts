@@ -113,7 +113,7 @@ describe('an application with late effects', () => {
     expect(secondKillAt(outcome)).toBeLessThanOrEqual(5)
   })
 
-  it('owes no effect if it promises each at most once', () => {
+  it('may miss effects if it promises each only at most once', () => {
     const outcome = run({ withinMs: 500 }, 'at-most-once')
     expect([outcome.verdict, secondKillAt(outcome)]).toEqual(['valid', 4])
   })
@@ -131,7 +131,7 @@ describe('a fault at a fixed time', () => {
     expect([secondKillAt(outcome), outcome.codes]).toEqual([seconds, codes])
   })
 
-  it('may not stop a connected majority for the recovery time, even if the last heal cures that', () => {
+  it('finds a connected majority that stalls for the recovery time, even if the last heal cures that', () => {
     const refuses = ({ nowMs, restarts }) => nowMs > 3_000 && restarts === 1
     const { doubts } = killingAt(3, { refuses }, { laterKill: { atNs: 3e9, durationNs: 60e9 } })
     expect(doubts).toMatchObject([{ code: 'standstill', sentence: expect.stringContaining("healed the fault 'kill'") }])

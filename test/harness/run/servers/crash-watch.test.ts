@@ -100,7 +100,7 @@ describe('a crash in the logs', () => {
 describe("the user's patterns", () => {
   const n1 = `serving\nchecksum (crc) mismatch in a backup\nchecksum (crc) mismatch at 7\nINDEX 9 went back\n${WAL}`
 
-  it('fail a run even if crashes do not, and make exceptions', () => {
+  it('fail a run even if failOnCrash is off, unless the line is ignored', () => {
     const logs = { fail: ['(crc) mismatch', /index \d+ went/gi, '/never/'], ignore: ['backup', '/ra_range/'] }
     const { crashes, doubts } = readLogs({ n1 }, { scenario: LENIENT, system: { logs } })
     expect(doubts.map(({ sentence }) => sentence)).toEqual([
