@@ -1,5 +1,5 @@
 /** Fixed shapes of transactions on fresh keys. Each aims at one anomaly, so a report shows that one and no weaker one. */
-import type { Generator } from '../../contracts/generator.ts'
+import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { SettingOption } from '../../contracts/options.ts'
 import { TRANSACTION } from '../../core/history/op.ts'
 import type { Statement } from '../../core/isolation.ts'
@@ -29,30 +29,36 @@ const transaction = (...value: Statement[]) => ({ f: TRANSACTION, value })
 
 /** Returns the generator for a pattern, or undefined for the pattern `random`. */
 export function patternNamed(name: string | undefined, writes: Writes, random: Random): Generator | undefined {
-  if (name === 'lost-update') return pairs(random, (pair, side) => [read(pair), [writes, pair, side + 1]])
+  if (name === 'lost-update') return pairs(random, writes, (pair, side) => [read(pair), [writes, pair, side + 1]])
   if (name === 'write-skew')
-    return pairs(random, (pair, side) => [read(2 * pair + side), [writes, 2 * pair + 1 - side, 1]])
+    return pairs(random, writes, (pair, side) => [read(2 * pair + side), [writes, 2 * pair + 1 - side, 1]])
   return name === 'long-write-skew' ? longWriteSkew(writes, random) : undefined
 }
 
-function pairs(random: Random, statements: (pair: number, side: number) => Statement[]): Generator {
+/** A new value in a register would hide the loss of the old one, so the workload resumes with fresh keys after the last heal. */
+function needsFreshKeys(writes: Writes, { f }: GeneratorEvent): boolean {
+  return writes === 'w' && f === 'heal-all'
+}
+
+function pairs(random: Random, writes: Writes, statements: (pair: number, side: number) => Statement[]): Generator {
   const draw = (count: number) => ({
     request: transaction(...statements(Math.floor(count / 2), count % 2)),
     state: count + 1,
   })
-  return together(source({ random, state: 0, draw }), true)
+  const observe = (count: number, event: GeneratorEvent) => count + (needsFreshKeys(writes, event) ? count % 2 : 0)
+  return together(source({ random, state: 0, draw, observe }), writes, true)
 }
 
 /** Makes transactions start in pairs: the first of a pair waits until a worker is free for the second one too. */
-function together(inner: Generator, isFirst: boolean): Generator {
+function together(inner: Generator, writes: Writes, isFirst: boolean): Generator {
   return {
     next(context) {
       if (isFirst && context.free.length < Math.min(2, context.workers.length)) return pending(this, undefined)
       const step = inner.next(context)
-      return step.type === 'op' ? { ...step, next: together(step.next, !isFirst) } : pending(this, undefined)
+      return step.type === 'op' ? { ...step, next: together(step.next, writes, !isFirst) } : pending(this, undefined)
     },
-    update() {
-      return this
+    update(event) {
+      return needsFreshKeys(writes, event) ? together(inner.update(event), writes, true) : this
     },
   }
 }
@@ -95,7 +101,9 @@ function longWriteSkew(writes: Writes, random: Random): Generator {
         state: { ...state, nextKey: isFresh ? nextKey + 1 : nextKey, blind: { ...blind, [worker]: write } },
       }
     },
-    observe: (state, { type, worker }) =>
-      type !== 'invoke' && worker === state.open?.worker ? { ...state, open: undefined } : state,
+    observe(state, event) {
+      if (needsFreshKeys(writes, event)) return { ...state, blind: {} }
+      return event.type !== 'invoke' && event.worker === state.open?.worker ? { ...state, open: undefined } : state
+    },
   })
 }
