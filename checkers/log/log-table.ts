@@ -4,6 +4,7 @@
  * The cost is O(n log n) for n sends and records polled.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 import { type LogColumns, NO, NumberList, unset } from './log-columns.ts'
 import type { LogValues } from './log-values.ts'
 
@@ -75,7 +76,8 @@ export class LogTable {
     else if (claims.offset.get(first) === offset || this.#copied.has(`${offset} ${id}`)) return
     else {
       this.#copied.add(`${offset} ${id}`)
-      this.copies.push([this.#claim(first), { offset, id, by }])
+      // Two corrupt records need not be copies of one.
+      if (this.values.value(id) !== UNREADABLE) this.copies.push([this.#claim(first), { offset, id, by }])
     }
     claims.offset.push(offset)
     claims.id.push(id)

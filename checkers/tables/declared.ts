@@ -1,6 +1,7 @@
 /** Declares the anomalies of the checker `tables`, each with an example and a near miss. */
 import type { DeclaredAnomalies, SampleHistory, SampleOperation } from '../../harness/contracts/checker.ts'
-import { PUT, PUT_ATOMICALLY, READ_TABLE, STUCK_NS, type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
+import { PUT, PUT_ATOMICALLY, READ_TABLE, STUCK_NS, type TableRow } from '../../harness/core/tables.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 
 const END = 9
 

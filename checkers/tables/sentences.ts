@@ -1,6 +1,7 @@
 /** Words what is wrong with a key of a table. */
 import { listed } from '../../harness/core/listed.ts'
-import { type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
+import type { TableRow } from '../../harness/core/tables.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 import type { FinalReads, TableRead } from './table-history.ts'
 import type { WrongKey } from './wrong-keys.ts'
 

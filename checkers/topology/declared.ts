@@ -9,6 +9,7 @@ import {
   REMOVE_OBJECT,
   USE_OBJECT,
 } from '../../harness/core/topology.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 
 const QUEUE = { kind: 'queue' }
 const MAKE = { f: MAKE_OBJECT, value: QUEUE }
@@ -17,6 +18,9 @@ const MAKE_A = { ...MAKE, returns: { ...QUEUE, id: 'a' } }
 const EXCHANGE = { kind: 'exchange', keeps: 'binding' }
 const MAKE_EXCHANGE = { f: MAKE_OBJECT, value: EXCHANGE }
 const BIND = { f: USE_OBJECT, value: { ...EXCHANGE, content: 1 } }
+const TOPIC = { kind: 'topic', keeps: 'message', mayUseFormerLife: true }
+const MAKE_TOPIC = { f: MAKE_OBJECT, value: TOPIC }
+const SEND = { f: USE_OBJECT, value: { ...TOPIC, content: 1 } }
 const USE = { f: USE_OBJECT, value: { ...QUEUE, content: 1 } }
 const REMOVE = { f: REMOVE_OBJECT, value: QUEUE }
 const RELEASE = { ...MAKE_OWNED, f: RELEASE_OBJECT }
@@ -33,7 +37,7 @@ function sample(changes: readonly SampleOperation[], ...states: readonly ObjectS
 export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
   'lost-object': {
     meaning:
-      'a node lacks an acknowledged object or binding, or has an object with another id in its place; for an owned object, only its living owner counts',
+      'a node lacks an acknowledged object, binding or message, or has an object with another id in its place; for an owned object, only its living owner counts',
     samples: [
       { invalid: sample([MAKE], THERE, GONE), valid: sample([MAKE, MAY_REMOVE], GONE, GONE) },
       { invalid: sample([MAKE_OWNED], { ...GONE, isOfOwner: true }), valid: sample([MAKE_OWNED], GONE) },
@@ -42,6 +46,7 @@ export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
         invalid: sample([MAKE_EXCHANGE, BIND], THERE),
         valid: sample([MAKE_EXCHANGE, { ...BIND, type: 'info', process: 9 }], THERE),
       },
+      { invalid: sample([MAKE_TOPIC, SEND], THERE), valid: sample([MAKE_TOPIC, REMOVE, MAKE_TOPIC, SEND], THERE) },
     ],
   },
   'deleted-object-returned': {
@@ -58,6 +63,15 @@ export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
       {
         invalid: sample([MAKE_OWNED], { ...THERE, isAbandoned: true }),
         valid: sample([MAKE_OWNED, RELEASE], { ...THERE, isAbandoned: false }),
+      },
+    ],
+  },
+  'garbage-read': {
+    meaning: 'an object has a message whose bytes no client can have sent',
+    samples: [
+      {
+        invalid: sample([MAKE, USE], { ...THERE, contents: [UNREADABLE] }),
+        valid: sample([MAKE, USE], { ...THERE, contents: [1] }),
       },
     ],
   },

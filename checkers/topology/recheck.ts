@@ -15,6 +15,7 @@ import {
   REMOVE_OBJECT,
   USE_OBJECT,
 } from '../../harness/core/topology.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 
 export function recheckTopology(history: History): readonly RecheckFinding[] {
   const ops = [...history.ops()].filter(isClientOp)
@@ -39,7 +40,8 @@ function anomaliesIn(own: readonly ClientOp[], states: readonly ObjectState[]): 
   const former = new Set(uses.filter(({ index }) => index < removed).map(contentOf))
   const made = (last?.value ?? {}) as Partial<ObjectRequest>
   const witnesses = made.isOwned ? states.filter(({ isOfOwner }) => isOfOwner) : states
-  const kept = made.keeps === undefined ? [] : uses.filter(({ index }) => index > removed).map(contentOf)
+  const mustKeep = made.keeps !== undefined && (removed < 0 || !made.mayUseFormerLife)
+  const kept = mustKeep ? uses.filter(({ index }) => index > removed).map(contentOf) : []
   const lacks = ({ exists, id = made.id, contents = [] }: ObjectState) =>
     !exists || id !== (made.id ?? id) || kept.some((each) => !contents.includes(each))
   const found = {
@@ -47,6 +49,7 @@ function anomaliesIn(own: readonly ClientOp[], states: readonly ObjectState[]): 
     'deleted-object-returned':
       isKnown && (last?.f ?? REMOVE_OBJECT) === REMOVE_OBJECT && states.some(({ exists }) => exists),
     'abandoned-object': states.some((state) => state.exists && (state.isAbandoned ?? wasReleased)),
+    'garbage-read': states.some(({ contents = [] }) => contents.includes(UNREADABLE)),
     'former-contents': states.some(({ contents = [] }) => contents.some((each) => former.has(each))),
     'objects-differ': states.some(({ exists, id }) => exists !== states[0]?.exists || id !== states[0]?.id),
   }

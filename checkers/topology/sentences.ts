@@ -13,6 +13,8 @@ export function whatIsWrong({ name, wrong, object }: Wrong): Worded {
   const subject = `the ${life.kind} '${object.key}'`
   const late = `when the final reads had lasted ${Math.floor(Math.min(...wrong.map(({ sinceNs }) => sinceNs)) / 1e9)} s`
   if (name === 'lost-object') return whatIsLost(object, wrong, subject, late)
+  if (name === 'garbage-read')
+    return { sentence: `through ${nodesOf(wrong)}, ${subject} has a message whose bytes no client can have sent` }
   if (name === 'former-contents') {
     const content = wrong.flatMap(({ contents = [] }) => contents).find((each) => life.former.includes(each))
     const through = nodesOf(wrong.filter(({ contents }) => contents?.includes(content as number)))

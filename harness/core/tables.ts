@@ -36,9 +36,7 @@ export type Table = {
   readonly rows: readonly TableRow[]
 }
 
-/** In a row, this stands for a key or a value whose bytes no client can have sent. */
-export const UNREADABLE = -1
-
+/** The key and the value may be UNREADABLE. */
 export type TableRow = readonly [key: number, value: number, offset: number]
 
 /** A replica that holds consumers at one offset for this long, after all transactions have ended, is stuck. */

@@ -4,6 +4,7 @@
  */
 import type { CompletionType } from './history/op.ts'
 import type { Json } from './json.ts'
+import { UNREADABLE } from './unreadable.ts'
 
 export const MAKE_OBJECT = 'make-object'
 /** Leaves something in the object: a message, or for an exchange a binding. */
@@ -24,6 +25,8 @@ export type ObjectKind = {
   readonly isOwned?: true
   /** If the object must keep its contents, this is the word for one of them, such as 'binding'. A queue's messages are not checked. */
   readonly keeps?: string
+  /** A node that lags may put a use into a former life of the object, so only the first life must keep its contents. */
+  readonly mayUseFormerLife?: true
 }
 
 export type ObjectRequest = ObjectKind & {
@@ -68,11 +71,19 @@ export function lifeAfter(before: ObjectLife | undefined, { type, f, value }: Co
   if (type === 'info' || life.expected === 'either') return { ...life, expected: 'either' }
   if (f === RELEASE_OBJECT) return { ...life, expected: 'either', isReleased: true }
   if (f === MAKE_OBJECT) return { ...life, expected: 'present', id }
-  return { ...life, expected: 'absent', contents: [], former: [...life.former, ...life.contents] }
+  const { keeps: _keeps, ...forgetful } = life
+  const former = [...life.former, ...life.contents]
+  return { ...(life.mayUseFormerLife ? forgetful : life), expected: 'absent', contents: [], former }
 }
 
 export type WrongObject<Answer> = {
-  readonly name: 'lost-object' | 'deleted-object-returned' | 'abandoned-object' | 'former-contents' | 'objects-differ'
+  readonly name:
+    | 'lost-object'
+    | 'deleted-object-returned'
+    | 'abandoned-object'
+    | 'garbage-read'
+    | 'former-contents'
+    | 'objects-differ'
   /** The answers that show it. */
   readonly wrong: readonly Answer[]
 }
@@ -104,6 +115,7 @@ export function wrongObject<Answer extends ObjectState>(
       name: 'abandoned-object',
       wrong: answers.filter(({ exists, isAbandoned = isReleased }) => exists && isAbandoned),
     },
+    { name: 'garbage-read', wrong: answers.filter(({ contents }) => contents?.includes(UNREADABLE)) },
     {
       name: 'former-contents',
       wrong: answers.filter(({ contents }) => contents?.some((each) => former.includes(each))),

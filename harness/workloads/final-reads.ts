@@ -7,11 +7,21 @@
  * up. The checkers report any reads that are missing.
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../contracts/generator.ts'
+import type { SettingOption } from '../contracts/options.ts'
 import type { WorkloadContext } from '../contracts/workload.ts'
 import { eachWorker } from '../generator/each-worker.ts'
 import { onWorkers } from '../generator/route.ts'
 import { pending } from '../generator/steps.ts'
 import { NO_KEYS, type TouchedKeys, touch, touchedNames } from './numbered-keys.ts'
+
+export const QUIET: SettingOption = {
+  summary:
+    'the longest time until reads show an acknowledged write, such as 40s; the final reads wait that long for a missing one',
+  values: ['auto'],
+  default: 'auto',
+  takesDuration: true,
+  omitsDefault: true,
+}
 
 const ATTEMPTS_PER_KEY = 2
 /** After this many consecutive failures the node is considered unresponsive. Each failure may take a whole deadline. */

@@ -8,8 +8,8 @@ import {
   READ_TABLE,
   type Table,
   type TableTransaction,
-  UNREADABLE,
 } from '../../harness/core/tables.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { counted } from '../format.ts'
 import type { LifeLine, LifeStep } from './life-line.ts'

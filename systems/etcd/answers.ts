@@ -5,9 +5,11 @@
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { unlessThrown } from '../../harness/core/unless-thrown.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 import type { CallError, Reply } from './connection.ts'
-import type { ResponseHeader } from './messages.ts'
-import { classify, isRead } from './outcomes.ts'
+import type { KeyValue, ResponseHeader } from './messages.ts'
+import { classify } from './outcomes.ts'
 
 /**
  * Returns the completion for a reply. `read` extracts the value, and returns undefined if the response is malformed.
@@ -31,15 +33,18 @@ export function nothingWritten(value: Json, code: string, message: string): Comp
 }
 
 export function malformed(request: ClientRequest, response: unknown): Completion {
-  const answer = JSON.stringify(response)
-  // An answered read has observed something. The malformed value is passed on, so that the conductor rejects it with an
-  // error.
-  if (isRead(request.f)) return { type: 'ok', value: answer }
-  return failed(request, { code: 'MALFORMED_ANSWER', details: answer })
+  return failed(request, { code: 'MALFORMED_ANSWER', details: JSON.stringify(response) })
 }
 
 export function revisionOf(header: ResponseHeader | null): number | undefined {
   return header === null ? undefined : safeInteger(header.revision)
+}
+
+/** Parses the integer or the list of integers that a client stored as JSON. Anything else is UNREADABLE. */
+export function storedValue({ value }: KeyValue): number | readonly number[] {
+  const stored: Json = unlessThrown(() => JSON.parse(value.toString()), null)
+  const isWritten = Array.isArray(stored) ? stored.every(Number.isSafeInteger) : Number.isSafeInteger(stored)
+  return isWritten ? (stored as number | readonly number[]) : UNREADABLE
 }
 
 /** Parses the text as a positive safe integer. Returns undefined if it is not one. */

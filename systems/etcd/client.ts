@@ -14,6 +14,7 @@ import type { AsyncClient, ClientRequest, Completion } from '../../harness/contr
 import { invariant } from '../../harness/core/errors.ts'
 import { TRANSACTION } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { UNREADABLE, writtenNumber } from '../../harness/core/unreadable.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { complete, revisionOf, safeInteger } from './answers.ts'
 import { change, WATCHED_KEYS } from './changes.ts'
@@ -183,15 +184,5 @@ function versioned(kvs: readonly KeyValue[] | undefined): [number, Json] | undef
   const [found] = kvs
   if (found === undefined) return [0, null]
   const revision = safeInteger(found.mod_revision)
-  return revision === undefined ? undefined : [revision, writtenValue(found.value)]
-}
-
-/**
- * Parses the integer that a client wrote. A value that no client can have written is returned as text, so that the
- * conductor rejects the completion with an error. Reporting a failed read would hide that the system invented the
- * value.
- */
-function writtenValue(bytes: Buffer): Json {
-  const text = bytes.toString()
-  return safeInteger(text) ?? text
+  return revision === undefined ? [UNREADABLE, UNREADABLE] : [revision, writtenNumber(found.value)]
 }

@@ -8,8 +8,8 @@
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { unlessThrown } from '../../harness/core/unless-thrown.ts'
-import { complete, failed, malformed, nothingWritten, revisionOf, safeInteger } from './answers.ts'
+import { UNREADABLE, writtenNumber } from '../../harness/core/unreadable.ts'
+import { complete, failed, malformed, nothingWritten, revisionOf, storedValue } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { type KeyValue, RANGE, TXN } from './messages.ts'
 
@@ -34,8 +34,7 @@ export async function append(connection: Connection, request: ClientRequest, dea
   const read = await connection.call(RANGE, { key, serializable: false }, deadlineMs)
   if (read.type === 'failed') return nothingWritten(value, read.error.code, read.error.details)
   const [revision, items] = versionedList(read.response.kvs)
-  if (revision === undefined || !Array.isArray(items))
-    return nothingWritten(value, 'MALFORMED_ANSWER', JSON.stringify(read.response))
+  if (items.includes(UNREADABLE)) return nothingWritten(value, 'MALFORMED_ANSWER', JSON.stringify(read.response))
   const leftMs = endMs - Date.now()
   if (leftMs < 1) return nothingWritten(value, 'NO_TIME_LEFT', 'the read before the write took the whole deadline')
   const reply = await connection.call(TXN, putIfUnchanged(key, revision, [...items, value]), leftMs)
@@ -63,17 +62,11 @@ function putIfUnchanged(key: Buffer, revision: number, items: readonly Json[]) {
   } as const
 }
 
-/**
- * Returns [mod_revision, items], or [0, []] if the key was never written. A value that no client can have written is
- * returned as text, so that the conductor rejects it with an error.
- */
-function versionedList([found]: readonly KeyValue[]): [number, Json] | [] {
+/** Returns [mod_revision, items], or [0, []] if the key was never written. A corrupt list has the single item UNREADABLE. */
+function versionedList([found]: readonly KeyValue[]): [number, readonly number[]] {
   if (found === undefined) return [0, []]
-  const revision = safeInteger(found.mod_revision)
-  return revision === undefined ? [] : [revision, listOf(found.value.toString())]
-}
-
-function listOf(text: string): Json {
-  const items: Json = unlessThrown(() => JSON.parse(text), text)
-  return Array.isArray(items) ? items : text
+  const revision = writtenNumber(found.mod_revision)
+  const items = storedValue(found)
+  const isWhole = revision !== UNREADABLE && Array.isArray(items) && items.every((item) => item > 0)
+  return [revision, isWhole ? items : [UNREADABLE]]
 }

@@ -151,7 +151,7 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
 ]
 
 /** Returns true for the client functions that change nothing. */
-export function isRead(f: string): boolean {
+function isRead(f: string): boolean {
   return f === 'read' || f === 'read-local' || f === 'read-list' || f === 'exists'
 }
 

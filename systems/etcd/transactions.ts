@@ -6,9 +6,9 @@
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { unlessThrown } from '../../harness/core/unless-thrown.ts'
+import { UNREADABLE } from '../../harness/core/unreadable.ts'
 import { isWrite, type Value } from '../statement-values.ts'
-import { failed, malformed, nothingWritten, revisionOf } from './answers.ts'
+import { failed, malformed, nothingWritten, revisionOf, storedValue } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { type RangeResponse, TXN, type TxnCompare, type TxnResponse } from './messages.ts'
 import { keysToReadFirst, planOf, storedKey, type TxnLayout } from './transaction-plan.ts'
@@ -54,7 +54,7 @@ async function readFirst(
     const range = reply.response.responses[at]?.response_range
     const value = range && valueIn(range)
     const isList = statements.some(([f, of]) => f === 'append' && of === key)
-    if (value !== null && !(isList ? Array.isArray(value) : typeof value === 'number'))
+    if (value === UNREADABLE || (value !== null && !(isList ? Array.isArray(value) : typeof value === 'number')))
       return nothingWritten(statements, 'MALFORMED_ANSWER', JSON.stringify(reply.response))
     before.values.set(key, value as Value)
     before.compare.push({
@@ -79,11 +79,6 @@ function completionOf(request: ClientRequest, { results }: TxnLayout, response: 
   return value.every((each) => each !== undefined) ? { type: 'ok', value } : malformed(request, response)
 }
 
-/**
- * Parses the stored JSON value. A value that no client can have written is returned as text, so that the conductor
- * reports it.
- */
 function valueIn({ kvs: [found] }: RangeResponse): Json {
-  const text = found?.value.toString() ?? 'null'
-  return unlessThrown(() => JSON.parse(text), text)
+  return found === undefined ? null : storedValue(found)
 }

@@ -1,8 +1,9 @@
 /** The two consumers used with the JavaScript client libraries. Neither joins a shared group, so topics must be assigned to them. */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Json } from '../../harness/core/json.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 import { type Consumer, type LibraryOptions, type Offsets, POLL_MS, type PollAnswer, REQUEST_MS } from './library.ts'
-import { polled, writtenValue } from './records.ts'
+import { polled } from './records.ts'
 import { ProducerSession } from './session.ts'
 
 type Records = readonly (readonly [number, Json])[]
@@ -83,7 +84,7 @@ export class FollowingConsumer extends PositionedConsumer {
     if (!this.#followers.has(log)) {
       const follower = this.#follow(log, (offset, value) => {
         // This consumer commits no offsets, so it restarts at the first record whenever it rejoins its group. Skip the repeated records.
-        if (offset > (delivered.at(-1)?.[0] ?? -1)) delivered.push([offset, writtenValue(value)])
+        if (offset > (delivered.at(-1)?.[0] ?? -1)) delivered.push([offset, writtenNumber(value)])
       })
       this.#followers.set(log, follower)
       const replace = () => {

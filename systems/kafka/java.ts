@@ -4,6 +4,7 @@ import type { ClientProgram } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { only, settingsOf } from '../../harness/core/configuration.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 import { withUsers } from '../config-rules.ts'
 import {
   type ClientMaker,
@@ -16,7 +17,7 @@ import {
   REQUEST_MS,
   type TransactionOptions,
 } from './library.ts'
-import { type Payload, textsOf, writtenValue } from './records.ts'
+import { type Payload, textsOf } from './records.ts'
 import { LONG_MS, RETRIES, RETRY_AFTER_MS, type Sender, type SessionOptions } from './session.ts'
 
 type Config = { readonly [name: string]: string | number | boolean }
@@ -218,7 +219,7 @@ class JavaConsumer extends JavaClient implements Consumer {
     const { records, rebalances } = (await this.call('poll', { ms: POLL_MS })) as PollAnswer
     const parsed = Object.entries(records).map(([log, each]) => [
       log,
-      each.map(([offset, text]) => [offset, writtenValue(String(text))]),
+      each.map(([offset, text]) => [offset, writtenNumber(String(text))]),
     ])
     return { records: Object.fromEntries(parsed), rebalances }
   }

@@ -2,6 +2,7 @@
 import type { fetchV12, KafkaRecord } from '@platformatic/kafka'
 import type { Json } from '../../harness/core/json.ts'
 import type { KeyedRecord } from '../../harness/core/tables.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 
 /** This bit in a batch's attributes marks a control batch, which holds a transaction marker and no client records. */
 const CONTROL = 0x20
@@ -21,7 +22,7 @@ export type Polled<Value = Json> = {
 }
 
 export const polled = (from: number, answer: Answer): Polled =>
-  recordsFrom(from, answer, ({ value }) => writtenValue(value))
+  recordsFrom(from, answer, ({ value }) => writtenNumber(value))
 
 /**
  * Extracts the records from offset `from` on. Kafka returns whole batches, so the first batch may hold earlier records,
@@ -53,16 +54,6 @@ export function recordsFrom<Value>(from: number, answer: Answer, read: (record: 
     }
   }
   return { from, next, records: found }
-}
-
-/**
- * Parses the integer that a client sent. A value that no client can have sent is returned as text, so that the
- * conductor rejects it with an error.
- */
-export function writtenValue(bytes: Buffer | string | null): Json {
-  const text = bytes === null ? 'null' : bytes.toString()
-  const number = Number(text)
-  return /^[1-9][0-9]*$/.test(text) && Number.isSafeInteger(number) ? number : text
 }
 
 /** A workload sends a value alone, or with a key. */

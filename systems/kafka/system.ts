@@ -78,7 +78,7 @@ export const kafka: ContainerSystem = {
   promises,
   knownBugs,
   logNoun: 'topic',
-  objectKinds: [{ kind: 'topic' }],
+  objectKinds: [{ kind: 'topic', keeps: 'message', mayUseFormerLife: true }],
   outcomes,
   nodes: { min: 1, max: 5 },
   usual: { workload: 'log' },

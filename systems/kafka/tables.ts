@@ -1,7 +1,8 @@
 /** Reads a compacted topic as a table, and makes a replica its leader. */
 import type { KafkaRecord } from '@platformatic/kafka'
 import { until } from '../../harness/contracts/until.ts'
-import { type Table, type TableRow, UNREADABLE } from '../../harness/core/tables.ts'
+import type { Table, TableRow } from '../../harness/core/tables.ts'
+import { UNREADABLE, writtenNumber } from '../../harness/core/unreadable.ts'
 import { idAt, nameOf } from './access.ts'
 import { electLeaderOf } from './admin/requests.ts'
 import { EARLIEST, offsetAt } from './offsets.ts'
@@ -37,15 +38,11 @@ export function applyRecord(
   offset: number,
   record: Pick<KafkaRecord, 'key' | 'value'>,
 ): void {
-  const key = numberIn(record.key)
+  const key = writtenNumber(record.key, 0)
   if (rows.get(key)?.[1] === UNREADABLE) return
   if (key === UNREADABLE) rows.set(key, [key, UNREADABLE, offset])
   else if (record.value === null) rows.delete(key)
-  else rows.set(key, [key, numberIn(record.value), offset])
-}
-
-function numberIn(bytes: KafkaRecord['key']): number {
-  return /^(0|[1-9]\d{0,14})$/.test(String(bytes)) ? Number(String(bytes)) : UNREADABLE
+  else rows.set(key, [key, writtenNumber(record.value, 0), offset])
 }
 
 /** Makes the node at `target` the preferred leader of this topic alone, and has it elected. It resolves with false if it has no replica. */

@@ -8,6 +8,7 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import { within } from '../../harness/contracts/within.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { MAKE_OBJECT, type ObjectRequest, REMOVE_OBJECT, USE_OBJECT } from '../../harness/core/topology.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 import { TRIAL_CONTENT } from '../topology.ts'
 import { codesIn, errorOf } from './error-codes.ts'
 import { recordsFrom } from './records.ts'
@@ -88,10 +89,10 @@ async function read(call: Call): Promise<Json> {
   const end = (await send(call, TRIAL_CONTENT)) ?? 0
   const contents: number[] = []
   for (let offset = 0; offset <= end; ) {
-    const { next, records } = recordsFrom(offset, await session.fetch(topic, offset), ({ value }) => Number(value))
+    const { next, records } = recordsFrom(offset, await session.fetch(topic, offset), ({ value }) =>
+      writtenNumber(value, 0),
+    )
     if (next === offset) throw new Error(`a fetch at offset ${offset} lacks the record that was just sent`)
-    const corrupt = records.find(([, content]) => !Number.isSafeInteger(content))
-    if (corrupt !== undefined) throw new Error(`no client can have sent the record at offset ${corrupt[0]}`)
     contents.push(...records.flatMap(([, content]) => (content === TRIAL_CONTENT ? [] : content)))
     offset = next
   }

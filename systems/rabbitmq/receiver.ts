@@ -4,6 +4,7 @@
  */
 import type { Channel, ConsumeMessage } from 'amqplib'
 import type { Json } from '../../harness/core/json.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 
 export type Consumption = {
   /** The maximum number of unacknowledged deliveries (basic.qos). */
@@ -57,7 +58,7 @@ export class Receiver {
     const isAcknowledged = !this.auto && !(isLast && crash) && this.#acknowledge(message)
     const timeMs = Math.round(performance.now() - this.#beganMs)
     const { redelivered } = message.fields
-    this.deliveries.push([messageIn(message.content), redelivered ? 1 : 0, timeMs, isAcknowledged ? 1 : 0])
+    this.deliveries.push([writtenNumber(message.content), redelivered ? 1 : 0, timeMs, isAcknowledged ? 1 : 0])
     if (this.#state !== 'taking') return
     this.#idle.refresh()
     if (!isLast) return
@@ -82,14 +83,4 @@ export class Receiver {
       return false // The channel has closed, so the broker will redeliver the message.
     }
   }
-}
-
-/**
- * Parses the integer in a message. A value that no client can have sent is returned as text, so that the conductor
- * rejects it with an error.
- */
-export function messageIn(content: Buffer): Json {
-  const text = content.toString()
-  const number = Number(text)
-  return Number.isSafeInteger(number) && String(number) === text ? number : text
 }

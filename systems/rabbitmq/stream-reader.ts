@@ -9,8 +9,8 @@ import type { Channel, ConsumeMessage } from 'amqplib'
 import { within } from '../../harness/contracts/within.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
+import { writtenNumber } from '../../harness/core/unreadable.ts'
 import type { AmqpConnection } from './connection.ts'
-import { messageIn } from './receiver.ts'
 
 /** One read returns at most this many records. */
 const CREDIT = 1_000
@@ -47,7 +47,7 @@ export async function read(
     const offset: unknown = message.properties.headers?.['x-stream-offset']
     if (typeof offset !== 'number') return enough.resolve('a delivery without an offset')
     // The server delivers whole chunks, which may begin before the requested offset.
-    if (offset >= from) records.push([offset, messageIn(message.content)])
+    if (offset >= from) records.push([offset, writtenNumber(message.content)])
     if (records.length >= CREDIT) enough.resolve(undefined)
     else restartIdleTimer()
   }

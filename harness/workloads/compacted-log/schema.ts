@@ -1,10 +1,9 @@
 /** The op schema of a compacted log. core/tables.ts explains the values. */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'
-import { PUT, PUT_ATOMICALLY, READ_TABLE, TAKE_LEAD, UNREADABLE } from '../../core/tables.ts'
+import { PUT, PUT_ATOMICALLY, READ_TABLE, TAKE_LEAD } from '../../core/tables.ts'
 
 const natural = v.pipe(v.number(), v.integer(), v.minValue(0))
-const orUnreadable = v.union([natural, v.literal(UNREADABLE)])
 const record = v.strictTuple([natural, v.nullable(natural)])
 const stored = v.strictTuple([v.nullable(natural), record])
 const transaction = v.strictObject({
@@ -17,7 +16,7 @@ const table = v.strictObject({
   next: natural,
   end: natural,
   records: natural,
-  rows: v.array(v.strictTuple([orUnreadable, orUnreadable, natural])),
+  rows: v.array(v.strictTuple([natural, natural, natural])),
 })
 
 export const COMPACTED_LOG_SCHEMA: OpSchema = {

@@ -8,6 +8,7 @@ const request = v.strictObject({
   kind: v.string(),
   isOwned: v.exactOptional(v.literal(true)),
   keeps: v.exactOptional(v.string()),
+  mayUseFormerLife: v.exactOptional(v.literal(true)),
   content: v.exactOptional(integer),
   former: v.exactOptional(v.array(integer)),
   kept: v.exactOptional(v.array(integer)),

@@ -1,5 +1,5 @@
 /**
- * The parts that the transactional workloads share: the schema, the setting `check`, the final reads and the checkers.
+ * The parts that the transactional workloads share: the schema, the settings `check` and `quiet`, the final reads and the checkers.
  */
 import * as v from 'valibot'
 import type { Generator, OpRequest } from '../../contracts/generator.ts'
@@ -9,11 +9,13 @@ import { TRANSACTION } from '../../core/history/op.ts'
 import { ISOLATION_NAMES, type Statement } from '../../core/isolation.ts'
 import { FIRST_PROBE } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
+import { UNREADABLE } from '../../core/unreadable.ts'
 import { limit } from '../../generator/limit.ts'
 import { map } from '../../generator/map.ts'
 import { onWorkers } from '../../generator/route.ts'
 import { source } from '../../generator/source.ts'
 import { untilServed } from '../../generator/until-served.ts'
+import { QUIET } from '../final-reads.ts'
 import { readEverywhere } from './read-everywhere.ts'
 
 export type Transactions<State> = {
@@ -39,6 +41,8 @@ export type Transactions<State> = {
 }
 
 const INTEGER = v.pipe(v.number(), v.safeInteger())
+/** A client that reads corrupt bytes cannot know that they were a list. */
+const LIST = v.union([v.array(INTEGER), v.literal(UNREADABLE)])
 /** The maximum number of keys that one transaction of the final phase reads. */
 const FINAL_READS_MAX = 16
 
@@ -48,6 +52,7 @@ const CHECK: OptionTable = {
     values: ['promised', ...ISOLATION_NAMES],
     default: 'promised',
   },
+  quiet: QUIET,
 }
 
 export function transactional<State>(transactions: Transactions<State>): Workload {
@@ -55,7 +60,7 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
   const options = { ...CHECK, ...transactions.options }
   const settingsOf = (context: WorkloadContext) => ({ ...resolveSettings(options, {}), ...context.settings })
   const write = v.tuple([v.literal(writes), INTEGER, INTEGER])
-  const read = v.tuple([v.literal('r'), INTEGER, v.nullable(writes === 'append' ? v.array(INTEGER) : INTEGER)])
+  const read = v.tuple([v.literal('r'), INTEGER, v.nullable(writes === 'append' ? LIST : INTEGER)])
   const statements = v.array(v.union([read, write]))
   return {
     name,

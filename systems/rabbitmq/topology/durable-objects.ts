@@ -4,6 +4,7 @@ import type { Settings } from '../../../harness/contracts/options.ts'
 import { until } from '../../../harness/contracts/until.ts'
 import { messageOf } from '../../../harness/core/errors.ts'
 import type { ObjectState } from '../../../harness/core/topology.ts'
+import { writtenNumber } from '../../../harness/core/unreadable.ts'
 import { TRIAL_CONTENT } from '../../topology.ts'
 import { queueArguments } from '../declare.ts'
 import { brokerVersion } from '../delivery-limit.ts'
@@ -49,7 +50,8 @@ export const DURABLE_KINDS: { readonly [kind: string]: DurableKind } = {
       // The messages return to the queue when the channel closes.
       const contents: number[] = []
       const hasArrived = await until(TRIAL, async () => {
-        for (let got = await channel.get(name); got; got = await channel.get(name)) contents.push(Number(got.content))
+        for (let got = await channel.get(name); got; got = await channel.get(name))
+          contents.push(writtenNumber(got.content, 0))
         return contents.includes(TRIAL_CONTENT)
       })
       if (!hasArrived) throw new Error('the queue confirmed a message, but did not deliver it')

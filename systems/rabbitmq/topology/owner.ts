@@ -2,6 +2,7 @@
 import type { ConfirmChannel } from 'amqplib'
 import type { LiveCluster } from '../../../harness/contracts/container-system.ts'
 import type { ObjectState } from '../../../harness/core/topology.ts'
+import { writtenNumber } from '../../../harness/core/unreadable.ts'
 import { TRIAL_CONTENT } from '../../topology.ts'
 import { AmqpConnection, type Opened } from '../connection.ts'
 import { deliver, isRouted } from './durable-objects.ts'
@@ -110,8 +111,8 @@ class QueueOwner {
     // Without acknowledgements, the messages stay in the queue, and a later life of it must not have them.
     const { consumerTag } = await this.#open.consume(this.#queue, (message) => {
       if (message === null) this.#noteCancel()
-      else if (Number(message.content) === TRIAL_CONTENT) this.#onTrial?.()
-      else this.#contents.push(Number(message.content))
+      else if (writtenNumber(message.content, 0) === TRIAL_CONTENT) this.#onTrial?.()
+      else this.#contents.push(writtenNumber(message.content))
     })
     this.#consumerTag = consumerTag
     this.#hasConsumed = true

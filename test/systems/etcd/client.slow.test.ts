@@ -1,6 +1,7 @@
 import { createServer } from 'node:net'
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
+import { UNREADABLE } from '../../../harness/core/unreadable.ts'
 import { ERROR_ROWS } from '../../../systems/etcd/outcomes.ts'
 import { all, client, closeLater, DEADLINE_MS, etcd, lossyProxy, useFakeEtcd } from './etcd-client.ts'
 
@@ -53,9 +54,12 @@ describe('the etcd client', () => {
     expect(etcd.received.Txn[0]?.failure).toMatchObject([{ request_range: { serializable: false } }])
   })
 
-  it('passes on a value that no client can have written, so that the schema rejects it', async () => {
-    etcd.script = message({ kvs: [{ key: Buffer.from('r/x'), mod_revision: '9', value: Buffer.from('gar') }] })
-    expect(await all([READ])).toEqual([{ type: 'ok', value: [9, 'gar'] }])
+  it.each([
+    ['9', 'gar', [9, UNREADABLE]],
+    ['0', '7', [UNREADABLE, UNREADABLE]],
+  ])('reports a key with the revision %s and the bytes %s as unreadable', async (mod_revision, text, value) => {
+    etcd.script = message({ kvs: [{ key: Buffer.from('r/x'), mod_revision, value: Buffer.from(text) }] })
+    expect(await all([READ])).toEqual([{ type: 'ok', value }])
   })
 
   it.each([

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest, Completion } from '../../../harness/contracts/client.ts'
+import { UNREADABLE } from '../../../harness/core/unreadable.ts'
 import { ERROR_ROWS } from '../../../systems/etcd/outcomes.ts'
 import { all, client, DEADLINE_MS, etcd, lossyProxy, useFakeEtcd } from './etcd-client.ts'
 import type { FakeEtcd } from './fake-etcd.ts'
@@ -52,11 +53,11 @@ describe('a list in etcd', () => {
     expect(await all([READ])).toEqual([{ type: 'ok', value: [2, [6]] }])
   })
 
-  it('is returned as text if it holds a value that no client can have written', async () => {
+  it('is unreadable if it holds a value that no client can have written', async () => {
     const kv = { key: Buffer.from('a/x'), mod_revision: '9', value: Buffer.from('gar') }
     etcd.script = { type: 'message', message: { kvs: [kv] } }
     expect(await all([READ, add(7)])).toMatchObject([
-      { type: 'ok', value: [9, 'gar'] },
+      { type: 'ok', value: [9, [UNREADABLE]] },
       { type: 'fail', value: 7, error: { code: 'MALFORMED_ANSWER' } },
     ])
     expect(etcd.received.Txn).toEqual([])

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
+import { UNREADABLE } from '../../../harness/core/unreadable.ts'
 import { ERROR_ROWS } from '../../../systems/etcd/outcomes.ts'
 import { etcdRaftLog } from '../../../systems/etcd/wal/read-wal.ts'
 import { all, client, DEADLINE_MS, etcd, useFakeEtcd } from './etcd-client.ts'
@@ -67,6 +68,14 @@ describe('an etcd transaction', () => {
 
   it('has an unknown outcome if the reply to its commit is empty', async () => {
     expect((await withCommit('inc 1 1', { type: 'message', message: {} })).type).toBe('info')
+  })
+
+  it('reads corrupt bytes as unreadable, and adds nothing to them', async () => {
+    const kvs = [{ key: Buffer.from('t/1'), mod_revision: '9', value: Buffer.from('[1,"x"]') }]
+    const message = { header: { revision: '9' }, succeeded: true, responses: [{ response_range: { kvs } }] }
+    etcd.script = { type: 'message', message }
+    expect(await ask('r 1')).toEqual({ type: 'ok', value: [['r', 1, UNREADABLE]] })
+    expect(await ask('inc 1 1')).toMatchObject({ type: 'fail', error: { code: 'MALFORMED_ANSWER' } })
   })
 
   it('uses serializable reads under reads=serializable only if it writes nothing', async () => {

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { Kafka } from 'kafkajs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
+import { UNREADABLE } from '../../../harness/core/unreadable.ts'
 import { ACCESS } from '../../../systems/kafka/access.ts'
 import { inSyncNeeded, properties } from '../../../systems/kafka/container.ts'
 import { polled } from '../../../systems/kafka/records.ts'
@@ -210,8 +211,8 @@ describe('a Kafka poll', () => {
     expect(polled(4, { records: null })).toEqual({ from: 4, next: 4, records: [] })
   })
 
-  it('returns a value as text if no client can have sent it', () => {
-    expect(polled(0, { records: [batch(0n, ['0x7'])] }).records).toEqual([[0, '0x7']])
+  it('returns a value as unreadable if no client can have sent it', () => {
+    expect(polled(0, { records: [batch(0n, ['0x7'])] }).records).toEqual([[0, UNREADABLE]])
   })
 })
 

@@ -1,6 +1,7 @@
 /** Tests how a poll handles the deliveries of a RabbitMQ stream, using a fake channel. */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../harness/core/json.ts'
+import { UNREADABLE } from '../../../harness/core/unreadable.ts'
 import type { AmqpConnection } from '../../../systems/rabbitmq/connection.ts'
 import { type LogMemory, poll } from '../../../systems/rabbitmq/stream.ts'
 
@@ -82,8 +83,8 @@ describe('a poll of a RabbitMQ stream', () => {
     expect(memory.positions.get('k0')).toBe(3)
   })
 
-  it('returns a value as text if no client can have sent it', async () => {
+  it('returns a value as unreadable if no client can have sent it', async () => {
     const { connection } = served([[3, 'x']])
-    expect(await polling(connection, 'next', memoryAt(3))).toMatchObject({ value: { records: [[3, 'x']] } })
+    expect(await polling(connection, 'next', memoryAt(3))).toMatchObject({ value: { records: [[3, UNREADABLE]] } })
   })
 })
