@@ -1,6 +1,6 @@
 /**
  * Checks that the final state holds every committed transaction. An isolation level without real-time order cannot show a loss, because
- * it may order the final reads before the writes. Ordeal's own final reads wait for late replicas, so they prove more.
+ * it may order the final reads before the writes. Ordeal's own final reads wait for late replicas, so they prove more (late-commits.ts).
  */
 import type { Checker, RunFacts, SampleHistory } from '../../harness/contracts/checker.ts'
 import { CommitLedger, type LedgerTxn, servingNodes, type TxnRead } from '../../harness/core/commits/ledger.ts'
@@ -22,7 +22,9 @@ import { isProbe } from '../../harness/core/probes.ts'
 import { type Anomaly, type CheckResult, concluded } from '../../harness/core/verdict.ts'
 import { namedDamage } from '../figures.ts'
 import { at } from '../leadership/finding.ts'
+import { STATE_A_BOUND, whyStillAwaited } from '../proof-of-loss.ts'
 import { finalPhaseStart } from '../stats.ts'
+import { mayStillShow } from './late-commits.ts'
 import { recheckCommits } from './recheck-commits.ts'
 
 const NAME = 'durable-commits'
@@ -38,12 +40,14 @@ const sample = (read: Statement[2]): SampleHistory => [
 type Fate = {
   readonly key: number
   readonly committed: readonly TxnWrite[]
-  readonly state: 'kept' | 'lost' | 'undecided' | 'unread'
+  readonly state: 'kept' | 'lost' | 'awaited' | 'undecided' | 'unread'
   /** The commits that every node lacks, as far as they can be named. */
   readonly missing: readonly TxnWrite[]
   /** The last read of each node that lacks a commit. */
   readonly lacking: readonly TxnRead[]
   readonly unreadAt: readonly string[]
+  /** If the key lacks commits that may still show, this says how long ordeal has waited for them. */
+  readonly waited?: string
 }
 
 export const durableCommits: Checker = {
@@ -77,7 +81,8 @@ export const durableCommits: Checker = {
       unread: [...unread].filter((start) => !lost.has(start)).length,
     }
     // A list keeps every write. A register forgets a lost write at the next one, and a sum may not show which write it lacks.
-    const isLowerBound = losses.some(({ committed }) => committed[0]?.f !== 'append')
+    const isLowerBound =
+      losses.some(({ committed }) => committed[0]?.f !== 'append') || fates.some(({ waited }) => waited !== undefined)
     return {
       checker: NAME,
       ...concluded(anomalies, ...doubtsAbout(fates)),
@@ -146,7 +151,29 @@ function fatesOf(history: History, transactions: readonly LedgerTxn[], run: RunF
   const fates = judged(lostUpdatesAt(run.isolation))
   if (fates.every(({ lacking }) => lacking.length === 0)) return fates
   const late = lateNodes(own, ledger, fates)
-  return judged(lostUpdatesAt(run.isolation, (node) => late.has(node)))
+  const mayErase = lostUpdatesAt(run.isolation, (node) => late.has(node))
+  let mayBeLate: ((write: TxnWrite) => boolean) | undefined
+  return judged(mayErase).map((fate) => {
+    const lastRead = Math.max(...fate.lacking.map(({ start }) => start))
+    const waited = fate.state === 'lost' ? whyStillAwaited(history, lastRead, run) : undefined
+    if (waited === undefined) return fate
+    mayBeLate ??= mayStillShow(own, ledger, run)
+    return withoutLateCommits(fate, ledger.writes.get(fate.key) ?? [], { mayBeLate, mayErase, waited })
+  })
+}
+
+type Lateness = { mayBeLate(write: TxnWrite): boolean; readonly mayErase: MayErase; readonly waited: string }
+
+/** Judges a loss again as if the outcome of each commit that may be late were unknown. */
+function withoutLateCommits(fate: Fate, writes: readonly TxnWrite[], { mayBeLate, mayErase, waited }: Lateness): Fate {
+  if (!fate.committed.some(mayBeLate)) return fate
+  const due = writes.map(
+    (write): TxnWrite => (isCommitted(write) && mayBeLate(write) ? { ...write, outcome: 'info' } : write),
+  )
+  const isExplained = fate.lacking.some(({ value }) => showsAll(due, value, mayErase))
+  const missing = isExplained ? undefined : missingEverywhere(due, fate.lacking, mayErase)
+  if (missing === undefined) return { ...fate, state: 'awaited', missing: [], waited }
+  return { ...fate, missing, ...(missing.length < fate.missing.length && { waited }) }
 }
 
 /** Returns undefined if the reads prove no loss, for example because each node lacks another commit. */
@@ -204,12 +231,15 @@ function doubtsAbout(fates: readonly Fate[]): readonly Doubt[] {
   const named = (nodes: readonly string[]) => (nodes.length === 0 ? 'the cluster' : listed([...new Set(nodes)].sort()))
   const behind = fates.filter(({ state, lacking }) => state === 'kept' && lacking.length > 0)
   const undecided = fates.filter(({ state }) => state === 'undecided')
+  const awaited = fates.filter(({ state }) => state === 'awaited')
+  const never = `committed writes to ${keys(awaited)}, never showed, and may be lost or only late: ${awaited[0]?.waited}`
   const unread = fates.filter(({ state, unreadAt }) => state === 'unread' || unreadAt.length > 0)
   const late = named(behind.flatMap(({ lacking }) => lacking.map(({ node }) => node)))
   const silent = named(unread.flatMap(({ unreadAt }) => unreadAt))
   return [
     behind.length > 0 &&
       because('replica-behind', `in the end, ${late} still lacked committed writes to ${keys(behind)}`),
+    awaited.length > 0 && { ...because('delivery-pending', never, STATE_A_BOUND), mayBe: 'lost-write' as const },
     undecided.length > 0 &&
       because('loss-undecided', `the final reads neither match the commits nor prove a loss for ${keys(undecided)}`),
     unread.length > 0 && because('no-final-read', `${silent} answered no final read of ${keys(unread)}`),

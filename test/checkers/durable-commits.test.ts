@@ -92,6 +92,25 @@ describe('durable-commits', () => {
     expect(judged(historyOf(text)).found).toBe(code)
   })
 
+  it.each([
+    ['append 1; final; r null', 'serializable', 'delivery-pending'],
+    ['append 1; final; r null', 'strict-serializable', 'lost-write'],
+    ['append 1; append 2; final; r [2]', 'read-committed', 'delivery-pending'],
+    ['append 1; append 2; final; r [2]', 'snapshot-isolation', 'lost-write'],
+    ['append 1 | append 2; final; r [2]', 'snapshot-isolation', 'delivery-pending'],
+    ['w 1; w 2; r 1; final; r 1', 'read-committed', 'delivery-pending'],
+    ['w 1; w 2; r 2; final; r 1', 'read-committed', 'lost-write'],
+    ['inc 3; r 3; inc 5; final; r 3', 'read-committed', 'delivery-pending'],
+    ['inc 3; inc 5; r 8; final; r 3', 'read-committed', 'lost-write'],
+  ])('takes no silence for a loss without a bound: "%s" at %s gives %s', (text, isolation, found) => {
+    expect(judged(historyOf(text), { isolation, silenceMs: Infinity }).found).toBe(found)
+  })
+
+  it('counts only the proved losses if other commits may be late', () => {
+    const history = historyOf('append 1; r [1]; append 2; final; r null')
+    expect(judged(history, { silenceMs: Infinity }).totals).toMatchObject({ lost: 1, isLowerBound: true })
+  })
+
   it('relieves the search behind an excused stale read of the question of losses', () => {
     const history = historyOf('append 1; final; r null; r [1]')
     const doubtOf = (hasClosingPhase) =>
@@ -198,4 +217,19 @@ it('rw-register resumes with fresh keys, so that no write hides a loss', () => {
     (each) => each.next({ timeNs: 0, free: [0], workers: [0] }).op.value[0][1],
   )
   expect(after).toBe(before + 10)
+})
+
+it.each(['long-write-skew', 'lost-update'])('rw-register also resumes with fresh keys in the pattern %s', (pattern) => {
+  const context = { random: Random.stream(1, 'workload'), concurrency: 1, settings: { pattern } }
+  let generator = workloadNamed('rw-register').generator(context)
+  function keysWritten(count: number) {
+    return Array.from({ length: count }).flatMap(() => {
+      const { op, next } = generator.next({ timeNs: 0, free: [0], workers: [0] })
+      generator = next
+      return op.value.flatMap(([f, key]) => (f === 'w' ? key : []))
+    })
+  }
+  const old = keysWritten(3)
+  generator = generator.update({ type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs: 0 })
+  expect(keysWritten(4).filter((key) => old.includes(key))).toEqual([])
 })

@@ -15,9 +15,14 @@ export type TxnWrite = TxnCall & { readonly f: Exclude<Statement[0], 'r'>; reado
 /** Says whether `other` may have been unaware of `write`, and replaced it in a lost update that the isolation level allows. */
 export type MayErase = (other: TxnWrite, write: TxnWrite) => boolean
 
+/** From snapshot isolation on, every transaction sees a prefix of one order of the commits. */
+export function hasCommitOrder(isolation: string): boolean {
+  return implies(guaranteeNamed(isolation), guaranteeNamed('snapshot-isolation'))
+}
+
 /** Two writers can miss each other if they ran at the same time, or if one of them used a late replica. */
 export function lostUpdatesAt(isolation = 'serializable', isLate = (_node: string) => false): MayErase {
-  if (implies(guaranteeNamed(isolation), guaranteeNamed('snapshot-isolation'))) return () => false
+  if (hasCommitOrder(isolation)) return () => false
   return (a, b) => a.start !== b.start && (!(precedes(a, b) || precedes(b, a)) || isLate(a.node) || isLate(b.node))
 }
 

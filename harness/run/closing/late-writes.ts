@@ -1,6 +1,7 @@
 /** Where reads may be stale, a write that the final reads lack may only be late. So they are repeated for as long as that is open. */
+import { durableCommits } from '../../../checkers/isolation/durable-commits.ts'
 import { durableWrites } from '../../../checkers/linearizability/durable-writes.ts'
-import { DEFAULT_BUDGET, type RunFacts } from '../../contracts/checker.ts'
+import { type Checker, DEFAULT_BUDGET, type RunFacts } from '../../contracts/checker.ts'
 import type { Generator } from '../../contracts/generator.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { HistoryBuilder } from '../../core/history/history-builder.ts'
@@ -16,22 +17,24 @@ export class LateWrites {
   /** Says what the run waits for, for the status line. */
   awaited: string | undefined
   readonly #facts: RunFacts
-  /** The ops are kept only in a run that may have to wait. */
-  readonly #ops: Op[] | undefined
+  /** This checker tells whether a write is still awaited. A run that never has to wait has none, and keeps no ops. */
+  readonly #checker: Checker | undefined
+  readonly #ops: Op[] = []
 
   constructor(facts: RunFacts) {
-    this.#facts = facts
-    if (facts.silenceMs !== undefined && durableWrites.applies(facts) === true) this.#ops = []
+    this.#facts = { ...facts, hasClosingPhase: true }
+    if (facts.silenceMs !== undefined)
+      this.#checker = [durableWrites, durableCommits].find((checker) => checker.applies(this.#facts) === true)
   }
 
   /** The caller passes every recorded op. */
   note(op: Op): void {
-    this.#ops?.push(op)
+    if (this.#checker !== undefined) this.#ops.push(op)
   }
 
   /** `beganNs` is the time at which the last final reads began. */
   *wait(finalReads: () => Generator, beganNs: number): Stages {
-    if (this.#ops === undefined) return
+    if (this.#checker === undefined) return
     const { silenceMs = 0 } = this.#facts
     const limitMs = silenceMs === Infinity ? PATIENCE_MS : silenceMs
     const untilNs = beganNs + limitMs * 1e6
@@ -42,7 +45,8 @@ export class LateWrites {
     ) {
       // The last answer is recorded only after the conductor has asked for the next operation.
       const nowNs = yield sleep(1)
-      if (!this.#isWriteAwaited(this.#ops)) break
+      // A round may itself wait for late replicas. Only a stated bound needs a read that begins after it.
+      if ((silenceMs === Infinity && nowNs >= untilNs) || !this.#isWriteAwaited(this.#checker)) break
       this.awaited = `acknowledged writes that no read has shown (up to ${formatDurationMs(limitMs)})`
       roundNs = yield sleep(Math.max(0, Math.min(pauseNs, untilNs - nowNs)))
       yield finalReads()
@@ -50,10 +54,10 @@ export class LateWrites {
     this.awaited = undefined
   }
 
-  #isWriteAwaited(ops: readonly Op[]): boolean {
+  #isWriteAwaited(checker: Checker): boolean {
     const builder = new HistoryBuilder()
-    for (const op of ops) builder.add(op)
-    const { doubts = [] } = durableWrites.check(builder.finish(), this.#facts, DEFAULT_BUDGET)
+    for (const op of this.#ops) builder.add(op)
+    const { doubts = [] } = checker.check(builder.finish(), this.#facts, DEFAULT_BUDGET)
     return doubts.some(({ code }) => code === 'delivery-pending')
   }
 }

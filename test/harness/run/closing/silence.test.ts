@@ -22,6 +22,7 @@ function holdingBack(workload, untilMs) {
 describe.each([
   ['a queue', 'at-least-once-queue', [], 'lost'],
   ['a store with weak reads', 'plain-set', ['check=durability'], 'lost-write'],
+  ['a database at a weak level', 'long-fork', ['check=read-committed'], 'lost-write'],
 ])('%s', (_, workload, settings, loss) => {
   const run = (untilMs, ...set) => inSimulator(workload, holdingBack(workload, untilMs), { set: [...settings, ...set] })
   const secondsOf = ({ history }) => history.columns.time.at(-1) / 1e9
@@ -33,7 +34,7 @@ describe.each([
   })
 
   it('is unknown if it never shows, and the reason says how long ordeal waited', () => {
-    const sentence = expect.stringMatching(/ordeal kept reading for 1(19|20) s, and nobody has stated/)
+    const sentence = expect.stringMatching(/ordeal kept reading for 1(19|2\d) s, and nobody has stated/)
     expect(run(Infinity)).toMatchObject({ verdict: 'unknown', doubts: [{ code: 'delivery-pending', sentence }] })
   })
 
@@ -46,4 +47,9 @@ describe.each([
   it('is valid if it shows within the stated bound', () => {
     expect(run(30_000, 'quiet=40s').verdict).toBe('valid')
   })
+})
+
+it('a commit that shows only after the recovery time is not lost', () => {
+  const options = { set: ['check=read-committed'], recoveryTime: '60s' }
+  expect(inSimulator('long-fork', holdingBack('long-fork', 100_000), options).verdict).toBe('valid')
 })
