@@ -82,13 +82,18 @@ export type WorkloadClosing = {
   readonly progress?: (settings: Settings) => WorkloadProgress
   /** If set, the final reads depend on what the clients hold, such as subscriptions, so they are not made by new clients. */
   readonly keepsClients?: true
-  /** If set, the final phase times the recovery, so the workload resumes only after it. */
+  /** If set, the final phase times the recovery, so the workload resumes only after it, with new clients. */
   readonly comesLast?: true
   /**
    * Returns a write of the unused `number` to this key, which is an old key of the workload or a new one. With it, the old keys are written
    * again after the final reads. No checker judges these writes.
    */
   readonly writeTo?: (key: string, number: number) => ClientRequest
+  /**
+   * Returns a write to this key that the system must refuse by design, such as a compare-and-set that expects the unused `number`. It can
+   * repair no replica, so it asks whether an old key is stuck before the leaders' turns could free it.
+   */
+  readonly refusedWriteTo?: (key: string, number: number) => ClientRequest
   /** If set, the final reads change nothing. New clients then repeat them, and with `writeTo` they are also repeated while each node leads. */
   readonly repeatsReads?: true
   /**

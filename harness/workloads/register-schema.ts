@@ -14,6 +14,7 @@
  * A refused compare-and-set is ok: it observed the register (Jepsen's `fail` would drop that observation).
  */
 import * as v from 'valibot'
+import type { ClientRequest } from '../contracts/client.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
 
 const written = v.pipe(v.number(), v.integer(), v.minValue(1))
@@ -34,3 +35,8 @@ export const REGISTER_SCHEMA = {
     unchanged: { applied: false },
   },
 } satisfies OpSchema
+
+/** Nobody has written the unused `number`, so this compare-and-set cannot apply. */
+export function refusedCas(key: string, number: number): ClientRequest {
+  return { f: 'cas', value: [number, number], key }
+}

@@ -8,7 +8,7 @@ import type { Workload } from '../contracts/workload.ts'
 import { EMPTY_KEY, probeKey } from '../core/probes.ts'
 import { sourceAcrossFaults } from './across-faults.ts'
 import { byEachClient, finalReads } from './final-reads.ts'
-import { REGISTER_SCHEMA } from './register-schema.ts'
+import { REGISTER_SCHEMA, refusedCas } from './register-schema.ts'
 import { drawOperation, observeCompletion, registerState } from './register-state.ts'
 
 export const register: Workload = {
@@ -27,7 +27,12 @@ export const register: Workload = {
     { f: 'read', value: null, key: EMPTY_KEY },
   ],
   cost: { bytesPerOperation: 270, finalShare: 0.007, checkFactor: 2.5, retiresKeys: true },
-  closing: { compares: { f: 'read' }, writeTo: (key, value) => ({ f: 'write', value, key }), repeatsReads: true },
+  closing: {
+    compares: { f: 'read' },
+    writeTo: (key, value) => ({ f: 'write', value, key }),
+    refusedWriteTo: refusedCas,
+    repeatsReads: true,
+  },
   checkers: ['linearizability', 'acknowledged-writes', 'stats'],
   model: 'versioned-register',
 }

@@ -11,14 +11,13 @@ import { type ClientOp, isFaultChange, type Op } from '../../core/history/op.ts'
 import { changedNothing, outageKindOf } from '../../core/outages/requests.ts'
 import type { TermSpan } from '../../core/raft/terms.ts'
 import { nodesLedBy } from '../../core/roles.ts'
-import { sleep } from '../../generator/sleep.ts'
 import { isShippedWorkload } from '../../workloads/index.ts'
 import { leaderFactsOf } from '../judge/election-of.ts'
 import { factsOfRun } from '../judge/run-facts.ts'
 import type { Subject } from '../subject.ts'
-import { FreshWrites } from './fresh-writes.ts'
+import { FreshWrites, type WriteTo } from './fresh-writes.ts'
 import { LeaderTurns, type TurnParts } from './leader-turns.ts'
-import { OldKeys } from './old-keys.ts'
+import { type OldKeyLimits, OldKeys } from './old-keys.ts'
 import type { Stages } from './stages.ts'
 
 /** What a run knows about its cluster's leader. */
@@ -53,14 +52,18 @@ export class Epilogue {
   #hasBegun = false
   #hadFaults = false
 
-  constructor(subject: Subject, writeTo: NonNullable<WorkloadClosing['writeTo']>, parts: EpilogueParts) {
+  constructor(subject: Subject, writeTo: WriteTo, parts: EpilogueParts) {
     const { leaders } = parts
     this.#subject = subject
     this.#parts = parts
     this.#writes = new FreshWrites(writeTo)
     this.#oldKeys = new OldKeys(subject.workload, this.#writes)
     // A user's workload that extends a shipped one may have dropped the function that the turns need.
-    if (leaders !== undefined && this.#writes.f in subject.workload.schema && hidesReplicas(subject, leaders))
+    if (
+      leaders !== undefined &&
+      this.#writes.functionOf() in subject.workload.schema &&
+      hidesReplicas(subject, leaders)
+    )
       this.#turns = new LeaderTurns(this.#turnParts(leaders), this.#writes)
   }
 
@@ -104,20 +107,30 @@ export class Epilogue {
   }
 
   *run(finalReads: () => Generator): Stages {
+    this.#hasBegun = true
+    if (this.#turns !== undefined && this.#hadFaults) yield* this.#takeTurns(this.#turns, finalReads)
+    yield* this.#oldKeys.writeAgain(this.#limits)
+  }
+
+  *#takeTurns(turns: LeaderTurns, finalReads: () => Generator): Stages {
+    const obstacle = this.#obstacleToTurns
+    if (obstacle !== undefined) {
+      turns.notChecked.push(`Ordeal did not read each replica's own state, because ${obstacle}.`)
+      return
+    }
+    const writeTo = this.#subject.workload.closing?.refusedWriteTo
+    if (writeTo !== undefined) yield* this.#oldKeys.askForRefusals({ ...this.#limits, writeTo }, this.#acknowledged)
+    const elects = electionRequestOf(this.#subject)
+    yield* elects ? turns.runByRequest(elects, this.#parts.called, finalReads) : turns.run(finalReads)
+  }
+
+  get #limits(): OldKeyLimits {
     const { scenario, system } = this.#subject
     const { called, recoveryNs } = this.#parts
-    this.#hasBegun = true
-    if (this.#turns !== undefined && this.#hadFaults) {
-      const obstacle = this.#obstacleToTurns
-      const elects = electionRequestOf(this.#subject)
-      if (obstacle !== undefined)
-        this.#turns.notChecked.push(`Ordeal did not read each replica's own state, because ${obstacle}.`)
-      else yield* elects ? this.#turns.runByRequest(elects, called, finalReads) : this.#turns.run(finalReads)
-    }
     const writers = called.slice(0, scenario.concurrency).filter((node) => system?.onlyReads?.(node) !== true)
     const workers = writers.map((node) => called.indexOf(node))
     const uncalled = system?.followsLeader ? [] : called.slice(scenario.concurrency)
-    yield* this.#oldKeys.writeAgain({ workers, uncalled, rate: scenario.rate, recoveryNs }, yield sleep(0))
+    return { workers, uncalled, rate: scenario.rate, recoveryNs }
   }
 
   get #obstacleToTurns(): string | undefined {

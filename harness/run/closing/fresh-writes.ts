@@ -11,21 +11,22 @@ const FIRST_NUMBER = 1.5 * FIRST_PROBE
 /** The final reads of transactions may write to the keys that follow the highest one, so these stay free. */
 const KEYS_APART = 1_000
 
+export type WriteTo = NonNullable<WorkloadClosing['writeTo']>
 export type SentWrite = { readonly isServed: boolean; readonly lastError: string | undefined; readonly nowNs: number }
 
 export class FreshWrites {
-  readonly #writeTo: NonNullable<WorkloadClosing['writeTo']>
+  readonly #writeTo: WriteTo
   #number = FIRST_NUMBER
   #key = FIRST_NUMBER
   #answer: ClientOp | undefined
 
-  constructor(writeTo: NonNullable<WorkloadClosing['writeTo']>) {
+  constructor(writeTo: WriteTo) {
     this.#writeTo = writeTo
   }
 
-  /** The function that these writes call. */
-  get f(): ClientRequest['f'] {
-    return this.#writeTo(String(FIRST_NUMBER), FIRST_NUMBER).f
+  /** Returns the function that such writes call. */
+  functionOf(writeTo: WriteTo = this.#writeTo): ClientRequest['f'] {
+    return writeTo(String(FIRST_NUMBER), FIRST_NUMBER).f
   }
 
   /** The caller passes each completion of the epilogue. */
@@ -39,8 +40,8 @@ export class FreshWrites {
   }
 
   /** A refusal by design, as of a lock that is taken, counts as served. */
-  *send(key: string, worker: number): Stages<SentWrite> {
-    const nowNs = yield single({ ...this.#writeTo(key, this.#number++), worker })
+  *send(key: string, worker: number, writeTo: WriteTo = this.#writeTo): Stages<SentWrite> {
+    const nowNs = yield single({ ...writeTo(key, this.#number++), worker })
     const answer = this.#answer
     return { isServed: answer !== undefined && hasSucceeded(answer), lastError: answer?.error?.message, nowNs }
   }

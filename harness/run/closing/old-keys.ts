@@ -1,6 +1,7 @@
 /**
  * The closing phase writes to fresh keys, so that it overwrites no loss. It therefore misses a shard that stays read-only, or a lock that
- * a crash has orphaned. So after all reads, when a write can hide nothing, the old keys are written again.
+ * a crash has orphaned. So after all reads, when a write can hide nothing, the old keys are written again. The leaders' turns come
+ * before that, because a write may also repair a replica. Their failovers may free a key, so a write that changes nothing precedes them.
  */
 import type { Workload } from '../../contracts/workload.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
@@ -9,7 +10,7 @@ import type { ClientOp } from '../../core/history/op.ts'
 import { listed } from '../../core/listed.ts'
 import { changedNothing, hasSucceeded, outageKindOf } from '../../core/outages/requests.ts'
 import { sleep } from '../../generator/sleep.ts'
-import type { FreshWrites } from './fresh-writes.ts'
+import type { FreshWrites, WriteTo } from './fresh-writes.ts'
 import type { Stages } from './stages.ts'
 
 /** Ordeal keeps only this many of the newest keys. A key counts as `served` or `failed` by the outcome of its last write. */
@@ -25,6 +26,8 @@ export type OldKeyLimits = {
   /** The run's operations per second. */
   readonly rate: number
   readonly recoveryNs: number
+  /** The write to send, if it is not the usual one. */
+  readonly writeTo?: WriteTo
 }
 
 export class OldKeys {
@@ -57,39 +60,67 @@ export class OldKeys {
     }
   }
 
-  /** Writes one key after the other, and ends at the first that no node takes. Each key gets the whole recovery time. */
-  *writeAgain(limits: OldKeyLimits, beganNs: number): Stages {
+  /**
+   * Sends a write that must be refused by design to each of the `acknowledged` keys. A client may report it as a failure on any other key,
+   * and on all keys unless it has reported such a refusal as an answer.
+   */
+  *askForRefusals(limits: Required<OldKeyLimits>, acknowledged: ReadonlySet<string>): Stages {
+    if (!this.#refusedFunctions.has(this.#writes.functionOf(limits.writeTo))) return
+    const keys = this.#newestFirst.filter((key) => acknowledged.has(key))
+    const done = yield* this.#writeEach(keys, limits)
+    if (done !== undefined)
+      this.notChecked.push(`Ordeal tried only ${done} of ${keys.length} old keys before the leaders' turns.`)
+  }
+
+  *writeAgain(limits: OldKeyLimits): Stages {
     // A function that has never worked is no matter of recovery. The checker `stats` reports it.
-    if (!this.#servedFunctions.has(this.#writes.f) || limits.workers.length === 0) return
-    const keys = [...[...this.#keys.failed].reverse(), ...[...this.#keys.served].reverse()]
+    if (!this.#servedFunctions.has(this.#writes.functionOf()) || this.doubt !== undefined) return
+    const keys = this.#newestFirst
+    const done = yield* this.#writeEach(keys, limits)
+    if (done !== undefined)
+      this.notChecked.push(`Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`)
+  }
+
+  get #newestFirst(): readonly string[] {
+    return [...[...this.#keys.failed].reverse(), ...[...this.#keys.served].reverse()]
+  }
+
+  /**
+   * Writes one key after the other, and ends at the first that no node takes. Each key gets the whole recovery time. If that time ends
+   * between two keys, it returns how many were written.
+   */
+  *#writeEach(keys: readonly string[], limits: OldKeyLimits): Stages<number | undefined> {
+    if (limits.workers.length === 0) return undefined
     const workers = [...limits.workers]
-    let nowNs = beganNs
+    const beganNs: number = yield sleep(0)
+    let nowNs: number | undefined = beganNs
     for (const [done, key] of keys.entries()) {
-      if (nowNs >= beganNs + limits.recoveryNs) {
-        this.notChecked.push(`Ordeal wrote only ${done} of ${keys.length} old keys again within the recovery time.`)
-        return
-      }
+      if (nowNs === undefined) break
+      if (nowNs >= beganNs + limits.recoveryNs) return done
       nowNs = yield* this.#untilTaken(key, workers, limits, nowNs)
-      if (this.doubt !== undefined || this.notChecked.length > 0) return
     }
+    return undefined
   }
 
   /** A client may report a lock that is taken as a failure, since the write had no effect. Then a failure proves nothing. */
-  get #mayFailByDesign(): boolean {
-    const { f } = this.#writes
+  #mayFailByDesign(f: string): boolean {
     return this.#schema[f]?.unchanged !== undefined && !this.#refusedFunctions.has(f)
   }
 
-  /** A worker whose node refuses moves to the end of `workers`, so that the next key begins with one that serves. */
-  *#untilTaken(key: string, workers: number[], limits: OldKeyLimits, beganNs: number): Stages<number> {
-    const { uncalled, rate, recoveryNs } = limits
+  /**
+   * A worker whose node refuses moves to the end of `workers`, so that the next key begins with one that serves. Returns the time,
+   * or undefined if no node took the write.
+   */
+  *#untilTaken(key: string, workers: number[], limits: OldKeyLimits, beganNs: number): Stages<number | undefined> {
+    const { uncalled, rate, recoveryNs, writeTo } = limits
+    const f = this.#writes.functionOf(writeTo)
     for (let tries = 1, sentNs = beganNs; ; tries++) {
-      const { isServed, lastError, nowNs } = yield* this.#writes.send(key, workers[0] as number)
+      const { isServed, lastError, nowNs } = yield* this.#writes.send(key, workers[0] as number, writeTo)
       const isRefusedByAll = !isServed && tries % workers.length === 0
-      if (isRefusedByAll && this.#mayFailByDesign) {
-        const why = `the client may report a refused '${this.#writes.f}' as a failure`
+      if (isRefusedByAll && this.#mayFailByDesign(f)) {
+        const why = `the client may report a refused '${f}' as a failure`
         this.notChecked.push(`Ordeal cannot tell whether the old key '${key}' is stuck, because ${why}.`)
-        return nowNs
+        return undefined
       }
       if (isRefusedByAll && nowNs >= beganNs + recoveryNs) {
         const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
@@ -97,7 +128,7 @@ export class OldKeys {
           uncalled.length > 0 ? `, although --concurrency leaves ${listed(uncalled)} without a client` : ''
         const sentence = `no node took a write to the old key '${key}' in ${span} at the end${unasked}`
         this.doubt = { ...because('not-recovered', sentence), ...(lastError && { lastError }) }
-        return nowNs
+        return undefined
       }
       const restNs = Math.max(sentNs + 1e9 / rate - nowNs, isRefusedByAll ? PAUSE_NS : 0)
       sentNs = yield sleep(Math.ceil(restNs / 1e3) * 1e3)

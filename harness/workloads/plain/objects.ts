@@ -8,7 +8,8 @@ import type { OptionTable } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { EMPTY_KEY, probeKey } from '../../core/probes.ts'
 import type { Random } from '../../core/random.ts'
-import { byEachClient, finalReads, finalTakes } from '../final-reads.ts'
+import { byEachClient, finalReads, finalTakes, QUIET } from '../final-reads.ts'
+import { refusedCas } from '../register-schema.ts'
 import { type KeyedCall, type KnownObject, keyedObjects, type ObjectRules } from './keyed-objects.ts'
 import { lock } from './lock.ts'
 
@@ -61,14 +62,7 @@ const CHECK: OptionTable = {
     default: 'linearizability',
     omitsDefault: true,
   },
-  quiet: {
-    summary:
-      'the longest time until reads show an acknowledged write, such as 40s; the final reads wait that long for a missing one',
-    values: ['auto'],
-    default: 'auto',
-    takesDuration: true,
-    omitsDefault: true,
-  },
+  quiet: QUIET,
 }
 
 type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema' | 'options'> &
@@ -207,6 +201,7 @@ function plainWorkload({ operationsPerKey, draw, takes, put, ...object }: PlainO
     closing: {
       ...(takes === undefined && { compares: { f: 'read' }, repeatsReads: true }),
       writeTo: (key, number) => ({ ...put(number), key }),
+      ...('cas' in object.schema && { refusedWriteTo: refusedCas }),
     },
     checkers: ['linearizability', 'stats'],
   }
