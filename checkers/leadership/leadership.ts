@@ -12,7 +12,7 @@ import { answersOf, type OkAnswer, tenuresOf } from '../../harness/core/tenures.
 import { type CheckResult, concluded, undecided } from '../../harness/core/verdict.ts'
 import { doubtAtEnd, missedBound } from './after-heal.ts'
 import { leaseEndedEarly, overlap, tokenWentBack, twoLeaders } from './claims.ts'
-import { deposedLeaderCommits, twoValuesChosen } from './commits.ts'
+import { deposedLeaderCommits, positionWentBack, twoValuesChosen } from './commits.ts'
 import { LEADERSHIP_ANOMALIES } from './declared.ts'
 import { lowTokenRemains, tokenUsedAgain } from './falling-tokens.ts'
 import { familiesIn, firstClockFault } from './finding.ts'
@@ -86,7 +86,8 @@ function check(history: History, run: RunFacts): CheckResult {
     (hasUniqueTokens ? lowTokenRemains(claims, tokenName) : undefined) ??
     allRefused(history, 'act', writes) ??
     allRefused(history, 'commit', commits)
-  return { ...result, ...concluded([], reason === undefined ? undefined : because('no-working-leader', reason)) }
+  const leaderless = reason === undefined ? undefined : because('no-working-leader', reason)
+  return { ...result, ...concluded([], leaderless, guardsCommits ? positionWentBack(commits) : undefined) }
 }
 
 function accepted<Value>(history: History, f: string): readonly OkAnswer<Value>[] {

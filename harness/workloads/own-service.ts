@@ -38,6 +38,7 @@ export const ownService: Workload = {
   generator: () => sequence(),
   finalGenerator: () => sequence(),
   awaited: () => 'the service to become idle',
+  // These clients have no connections. They only pass on what the driver of the service has sent and read.
   closing: { keepsClients: true },
   checkers: [EVENTUALLY, 'stats'],
 }

@@ -172,6 +172,9 @@ export class ClosingPhase {
       return
     }
     this.#stage = 'serving'
+    // The start of new clients would have counted against the system in a final phase that times the recovery, so they begin only now.
+    const { closing } = this.#subject.workload
+    if (closing?.comesLast && !closing.keepsClients) this.#parts.renewClients?.()
     const recoveryNs = this.#parts.isNotReady() ? 0 : this.recoveryNs
     yield* this.#readFirst(finalReads, beganNs + recoveryNs / 2)
     const endNs = yield* this.#rounds(load, finalReads, beganNs + recoveryNs)

@@ -48,6 +48,7 @@ export const compactedLog: Workload = {
     }),
   finalGenerator: finalTables,
   closing: {
+    // Each read asks anew for the leader and names the replica that answered, so an old connection can hide nothing.
     keepsClients: true,
     writeTo: (key, number) => ({ f: PUT, key, value: [number, number] }),
     repeatsReads: true,

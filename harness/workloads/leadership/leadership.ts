@@ -41,8 +41,6 @@ export const leadership: Workload = {
   judgesEachNode: true,
   closing: {
     comesLast: true,
-    // The final phase times an election, and the start of new clients would count against the system.
-    keepsClients: true,
     isServed: { act: (token) => token !== null, commit: (done) => done !== null },
   },
   checkers: ['leadership', 'stats'],

@@ -72,6 +72,7 @@ export const exactlyOnce: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading([...INPUTS, OUTPUT], context),
+  // The final reads begin with a crash of each client, which drops all its connections.
   closing: { keepsClients: true, progress: () => pollingProgress(true) },
   checkers: ['log', 'stats'],
 }

@@ -50,6 +50,7 @@ export const logTransactions: Workload = {
       observe,
     }),
   finalGenerator: (context) => finalReading(LOGS, context),
+  // The final reads begin with a crash of each client, which drops all its connections.
   closing: { keepsClients: true, progress: ({ consumers }) => pollingProgress(consumers === 'subscribe') },
   checkers: ['log', 'stats'],
 }

@@ -71,7 +71,6 @@ export const pubsub: Workload = {
     ...queues(SUBSCRIPTIONS).map((key) => ({ f: 'consume', value: TAKE_ONE, key })),
   ],
   closing: {
-    keepsClients: true,
     progress: () => ({
       receives: { consume: hasDeliveries },
       sends: { emit: (value) => (value as Pick<Subscription, 'exchange'>).exchange === 'fanout' },

@@ -56,7 +56,7 @@ export const topology: Workload = {
       observe,
     }),
   finalGenerator: finalObjects,
-  closing: { keepsClients: true },
+  closing: {},
   checkers: ['topology', 'stats'],
 }
 
@@ -98,6 +98,8 @@ function begin(f: string, [key, name]: readonly [string, Name], isLast: boolean,
 }
 
 function observe(state: State, { type, f, key = '' }: GeneratorEvent): State {
+  // The closing phase gets new names, because a request of its own would repair or excuse a change that the faults have lost.
+  if (f === 'heal-all') return { ...state, inUse: new Map() }
   const name = state.inUse.get(key)
   if (type === 'invoke' || name?.busy === undefined) return state
   const isUnknown = type === 'info' && f !== USE_OBJECT

@@ -337,3 +337,10 @@ describe('a leadership that begins with an old token', () => {
     ])
   })
 })
+
+it('a commit at a lower position than one that had ended before it began may have replaced that one', () => {
+  const invokedAt = (at: number) => [leads('n1', 0, 1), commit('n1', 10, 20, 1, 70), commit('n1', at, 30, 1, 50)]
+  expect(judged(invokedAt(21))).toMatchObject({ verdict: 'unknown', doubts: [{ code: 'loss-undecided' }] })
+  expect(judged(invokedAt(19)).verdict).toBe('valid')
+  expect(judged(invokedAt(21), { guardsCommits: false }).verdict).toBe('valid')
+})

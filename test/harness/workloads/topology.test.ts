@@ -5,6 +5,8 @@ import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { topology } from '../../../harness/workloads/topology/topology.ts'
 import { lifeLines } from '../../../reports/life-lines/life-lines.ts'
+import { kafka } from '../../../systems/kafka/system.ts'
+import { Data } from '../../support/sick-store/data.ts'
 import { MODELS } from '../../support/sick-store/models.ts'
 import { onServers } from '../../support/sick-store/runs.ts'
 
@@ -141,6 +143,22 @@ describe('an exchange', () => {
     expect(new Set(damaged.lost.map((index) => outcome.history.op(index).f))).toEqual(new Set(['use-object']))
     expect(topologyChecker.twin(outcome.history)).toContainEqual({ name: 'lost-object', key: anomalyOf(outcome).key })
   })
+})
+
+it('the closing phase leaves the old names alone, so that it repairs no lost change', async () => {
+  const ops = [...(await run({})).history.ops()]
+  const healed = ops.findIndex(({ value }) => value?.phase === 'recovery')
+  const [before, after] = [ops.slice(0, healed), ops.slice(healed)].map(
+    (part) => new Set(part.flatMap(({ f, key }) => (/^(make|use|remove)-object$/.test(f) ? key : []))),
+  )
+  expect([after.size > 0, [...after.intersection(before)]]).toEqual([true, []])
+})
+
+it("a topic of Kafka's kind must keep the messages of its first life", async () => {
+  const generator = (context) => topology.generator({ ...context, objectKinds: kafka.objectKinds })
+  const dataFor = ({ f, data }) => f === 'use-object' && new Data(data)
+  const outcome = await onServers('topology', { dataFor }, { rate: '60', changes: { generator } })
+  expect(anomalyOf(outcome).sentence).toMatch(/^the topic 'k\d+' lacked its acknowledged message \d+/)
 })
 
 describe('an object whose reads fail through one node', () => {

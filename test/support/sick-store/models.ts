@@ -91,7 +91,10 @@ const leadership = {
     return { token }
   },
   act: (call) => (tokenOf(call) === call.value ? call.value : null),
-  commit: (call) => (tokenOf(call) === call.value.token ? { token: call.value.token, position: call.number } : null),
+  commit(call) {
+    const { data, value } = call
+    return tokenOf(call) === value.token ? { token: value.token, position: add({ data, key: 'log', value: 1 }) } : null
+  },
 }
 
 /** An event is [revision, key, value, previous]. */

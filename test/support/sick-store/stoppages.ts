@@ -5,7 +5,9 @@ import { tableOf } from './compacted-log.ts'
 
 const answers = (value, isMeant) => ({ answer: (call) => isMeant(call) && { value } })
 const stoppage = (what, behaviour, gives, options) => ({ what, behaviour, gives, options })
-const ignoresWrites = (gives) => [stoppage('writes no longer take effect', dropsWrites, gives)]
+const ignoresWrites = (gives, options) => [stoppage('writes no longer take effect', dropsWrites, gives, options)]
+/** Without a bound, these commits might only be late. */
+const ignoresCommits = ignoresWrites('lost-write', { set: ['quiet=2s'] })
 
 /** `starves(isMeant)` returns the behaviour in which the calls that are meant get no message. */
 const starvation = (starves, options) => [
@@ -70,10 +72,10 @@ const noDrain = answers({ deliveries: [], ended: 'idle', ready: 1, held: 0 }, ({
 export const STOPPAGES = {
   register: ignoresWrites('lost-write'),
   set: ignoresWrites('lost-element'),
-  append: ignoresWrites('lost-write'),
-  'rw-register': ignoresWrites('lost-write'),
-  bank: ignoresWrites('lost-write'),
-  'long-fork': ignoresWrites('lost-write'),
+  append: ignoresCommits,
+  'rw-register': ignoresCommits,
+  bank: ignoresCommits,
+  'long-fork': ignoresCommits,
   'plain-register': [
     ...ignoresWrites('lost-write'),
     stoppage(
@@ -135,6 +137,7 @@ export const STOPPAGES = {
   'producer-queue': [stoppage('the queue keeps its messages', noDrain, 'no-final-read')],
   watch: starvation(silentWatches, PATIENT),
   leadership: [
+    ...ignoresWrites('two-values-chosen'),
     stoppage(
       'no node leads',
       { answer: ({ f }) => ({ value: f === 'leads' ? { token: null } : null }) },

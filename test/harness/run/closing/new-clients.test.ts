@@ -42,18 +42,24 @@ it('new clients make the final reads of eventually, and so find effects that onl
 })
 
 it.each([
-  ['lease', true],
-  ['watch', true],
-  ['leadership', false],
-])('a correct store is valid under %s, and whether new clients end the run is %s', async (workload, isRenewed) => {
-  let newestMs = 0
-  function refuses(call) {
-    newestMs = Math.max(newestMs, connectedMs(call))
-    return false
-  }
-  const { verdict } = await onServers(workload, { fromMs: 0, refuses }, { nemesis: 'none' })
-  expect([verdict, newestMs >= END_MS]).toEqual(['valid', isRenewed])
+  ['leadership', 'two-values-chosen'],
+  ['topology', 'lost-object'],
+])('new clients end a run of %s, and so find the changes that only the old ones see', async (workload, anomaly) => {
+  expect((await onServers(workload, deposed)).anomalies).toContain(anomaly)
 })
+
+it.each(['lease', 'watch', 'leadership', 'pubsub'])(
+  'a correct store is valid under %s, which new clients end',
+  async (workload) => {
+    let newestMs = 0
+    function refuses(call) {
+      newestMs = Math.max(newestMs, connectedMs(call))
+      return false
+    }
+    const { verdict } = await onServers(workload, { fromMs: 0, refuses }, { nemesis: 'none' })
+    expect([verdict, newestMs >= END_MS]).toEqual(['valid', true])
+  },
+)
 
 it('a loss that old and new clients both see is not blamed on two primaries', async () => {
   const { verdict, record } = await onServers('list', { dataFor: ({ nowMs, onset }) => nowMs > END_MS && onset.data })
