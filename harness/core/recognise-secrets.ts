@@ -38,7 +38,8 @@ const LITERAL: RegExp = new RegExp(
   [
     `(?<=${NAMED}'|${LOGIN}'${ACCOUNT})[^']+`,
     `(?<=${NAMED}"|${LOGIN}"${ACCOUNT})(?![$\`])(?:\\\\.|[^"\\\\])+`,
-    `(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
+    // Without `(?=\S)`, each space in a long run of them would search backwards through that run.
+    `(?=\\S)(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
     '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // This matches x in scheme://user:x@host.
     '(?<=Authorization: ?(?:Bearer|Basic) )[\\w.~+/=-]+',
   ].join('|'),

@@ -7,12 +7,15 @@ const WORD = '\\S+\\s+'
 
 const MYSQL = 'mysql\\w*|mariadb[\\w-]*|mycli'
 const REDIS = '(?:redis|valkey|keydb)-(?:cli|benchmark)'
+/** Matches the first of AUTH's two arguments, but not a lone password that a redirection or a comment follows. */
+const REDIS_USER = `(?:[\\w.@-]+|'[\\w.@-]+'|"[\\w.@-]+")[ \\t]+(?!\\d[<>]|#)`
 
 /** Each pattern matches the text that is always followed by a password. It names the program, because elsewhere the same flag may be a port. */
 const ANNOUNCING = [
   `${after(`${MYSQL}|sshpass`)}(?<=\\s)['"]?-p`,
   `${after(REDIS)}${flag('(?:-a|AUTH|auth)')}(?!default\\s)`,
-  `${after(REDIS)}${flag('(?:AUTH|auth)')}default\\s+`,
+  `${after(REDIS)}${flag('(?:AUTH|auth)')}${REDIS_USER}`,
+  `${after(REDIS)}${flag('(?:SET|set)')}['"]?(?:requirepass|masterauth)['"]?[ \\t]+`,
   `(?<![\\w-])sshpass['"]?\\s+${flag('-p')}`,
   `${after('mongo(?:sh|dump|restore|export|import)?|cqlsh|cypher-shell|rabbitmqadmin|(?:docker|podman) login')}${flag('-p')}`,
   `${after('mosquitto_[ps]ub|sqlcmd|ipmitool')}${flag('-P')}`,

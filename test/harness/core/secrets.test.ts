@@ -24,6 +24,8 @@ describe('secrets in a command', () => {
     ['redis-cli -p 6379 -a letmein flushall; ls -a here', 'redis-cli -p 6379 -a # flushall; ls -a here'],
     ['valkey-cli -a "a b" ping', 'valkey-cli -a "#" ping'],
     ['redis-cli AUTH default letmein', 'redis-cli AUTH default #'],
+    ['redis-cli CONFIG SET requirepass letmein', 'redis-cli CONFIG SET requirepass #'],
+    ['redis-cli AUTH letmein 2>&1', 'redis-cli AUTH # 2>&1'],
     ['sshpass -p letmein ssh -p 22 n1', 'sshpass -p # ssh -p 22 n1'],
     ['mongosh -u root -p letmein', 'mongosh -u root -p #'],
     ['mosquitto_pub -p 1883 -P letmein', 'mosquitto_pub -p 1883 -P #'],
@@ -64,6 +66,10 @@ describe('secrets in a command', () => {
     'redis-cli -p 6379 -a "$PW" ping | grep -a PONG; journalctl -u etcd -p warning; docker compose -p shop2go up',
     'client --no-password --bypass cache --password-file /etc/pw http://localhost:80/a@b',
   ])('are not falsely detected in %s', (typed) => expect(moveSecrets(typed, { PWD: '/work' })).toBe(typed))
+
+  it("include the password that follows any user's name in Redis's AUTH", () => {
+    expect(moveSecrets('redis-cli AUTH inventory letmein', {})).not.toContain('letmein')
+  })
 
   it('are replaced by the name of the environment variable that holds them', () => {
     const environment = { A_TOKEN: 'a.cd', B_TOKEN: 'a.cde' }
