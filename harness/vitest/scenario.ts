@@ -36,10 +36,9 @@ import {
 export type ScenarioTest = RunDefinition
 
 /**
- * Declares the test, with a timeout that allows for all of the run's waits, and begins once the engine has the images.
- * If a system in containers finds no engine, the test is skipped, unless ORDEAL_CONTAINERS=required. Throws UsageError
- * UNKNOWN_OPTION, UNKNOWN_SYSTEM, or BAD_OPTION for an invalid time. Any other wrong value makes the test fail with
- * UsageError.
+ * Declares the test, with a timeout that allows for all of the run's waits, and begins once the engine has the images. If a system in containers
+ * finds no engine, the test fails where `CI` is set, and is skipped elsewhere. ORDEAL_CONTAINERS overrides that. Throws UsageError UNKNOWN_OPTION,
+ * UNKNOWN_SYSTEM, or BAD_OPTION for an invalid time. Any other wrong value makes the test fail with UsageError.
  */
 export function scenario(name: string, given: ScenarioTest = {}, ...further: never[]): void {
   declareAtCaller(scenario, (test) => {

@@ -18,7 +18,7 @@ import { keyName } from './numbered-keys.ts'
 const OPERATIONS_PER_REREAD = 4
 /** This many writes come before the extra reads. */
 const FIRST_WRITES = 10
-/** Each of those is drawn at most this often, to find one that can take effect. */
+/** For each of those writes, an operation is drawn at most this often, until one can take effect. */
 const REDRAWS_MAX = 30
 
 type Slot = { readonly number: number; readonly operations: number; readonly given: readonly number[] }
@@ -74,7 +74,7 @@ export function sourceAcrossFaults<Inner extends Keys>(
           ? reading(keyName(next), { next: retiredBelow(next, inner) })
           : reading(again[0], { again: again.slice(1) })
       let drawn = definition.draw(inner, random, worker)
-      // A fresh key would refuse a compare-and-set.
+      // A compare-and-set is no use here, because it would be refused on a fresh key.
       const isFreeWrite = ({ f, key = '' }: Request) => f !== 'read' && f !== 'cas' && !unread.includes(key)
       const mustWrite = firstWrites > 0 && drawn.request.f !== 'read'
       for (let i = 0; mustWrite && !isFreeWrite(drawn.request) && i < REDRAWS_MAX; i++)
@@ -99,7 +99,7 @@ export function sourceAcrossFaults<Inner extends Keys>(
   })
 }
 
-/** A leader that is cut off may have acknowledged one of the first writes, so no other write may hide it before a read. */
+/** Counts the first writes after a fault. A cut-off leader may have acknowledged one, so its key is read before it is written again. */
 function withFirstWrite<Inner>(state: State<Inner>, { type, f, worker, key }: GeneratorEvent): State<Inner> {
   if (state.firstWrites === 0 || type === 'invoke' || worker === 'nemesis') return state
   if (type !== 'ok') return { ...state, firstWrites: 0 }

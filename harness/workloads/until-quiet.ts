@@ -14,7 +14,7 @@ type Reading = {
   readonly request: ClientRequest
   readonly quietNs: number
   isEmpty(answer: Json): boolean
-  /** While this returns true, the reads go on however long they have been empty. */
+  /** While this returns true, the reads continue even if the quiet time has passed. */
   awaitsMore?(nowNs: number): boolean
 }
 /** Both counts begin again with each message. */

@@ -83,7 +83,7 @@ export function judgeClosing(
   return { result: unknownIfNoStall(result, unserved?.outage, history), damaged, staleReads, undecidedReads }
 }
 
-/** A simulated history may leave out the closing reads. If nothing else names the loss that they proved, a known stale read would excuse it. */
+/** Up to 0.8.0, a simulated history could leave out the closing reads. If nothing else names the loss that they proved, a known stale read would excuse it. */
 export function unnamedLoss(
   damage: AttemptDamage | undefined,
   judged: Pick<ScriptRecord, 'facts' | 'results'>,

@@ -150,7 +150,7 @@ export class ClosingPhase {
       yield clients(load.while(keptClients.awaitsClients))
   }
 
-  /** Makes the final reads before the load resumes, for a workload that `readsBeforeClosing`. */
+  /** Makes the final reads before the load resumes. It is used for the workloads for which `readsBeforeClosing` is true. */
   *readBeforeClosing(finalReads: () => Generator): Stages {
     const { keptClients, isNotReady, isCutShort, renewClients } = this.#parts
     const { closing } = this.#subject.workload
@@ -159,7 +159,7 @@ export class ClosingPhase {
     this.#wasAnswered = false
     const beganNs = yield sequence()
     yield finalReads()
-    // If the reads can run twice, those after the closing phase do the waiting.
+    // If the final reads can run twice, their second round waits for late writes instead.
     if (isReady && closing === undefined) yield* this.#lateWrites.wait(finalReads, beganNs)
   }
 
@@ -192,8 +192,8 @@ export class ClosingPhase {
   }
 
   /**
-   * An old connection may still reach a deposed primary, so new clients make the final reads. If those can be repeated, the old clients
-   * make them first, which shows whether both reach the same data. A user's checker may rely on a single final phase.
+   * An old connection may still reach a deposed primary, so new clients make the final reads. If those can be repeated, the old clients make them
+   * first, which shows whether both reach the same data. That is skipped under a user's checker, which may expect only one final phase.
    */
   *read(finalReads: () => Generator, ofNewClients: () => Generator): Stages<number> {
     const { renewClients, isCutShort } = this.#parts
@@ -268,8 +268,8 @@ export class ClosingPhase {
   }
 
   /**
-   * Unlike a shipped workload, a user's may overwrite a lost write when it resumes. So if its final reads can run twice, they also
-   * come first, until one is answered.
+   * Unlike a shipped workload, a user's may overwrite a lost write when it resumes. So if its final reads can run twice, they also run before it
+   * resumes, and are repeated until one of them succeeds.
    */
   *#readFirst(finalReads: () => Generator, untilNs: number): Stages {
     const { workload } = this.#subject

@@ -37,7 +37,7 @@ export function endingOf(parts: LastPhaseParts): Program['phases'] {
   ]
 }
 
-/** A checker may take whatever follows the mark of the final phase for the last reads, so the resumed load goes into the appendix. */
+/** A user's checker may treat every op after the start of the final phase as a final read. So the resumed load goes into the appendix instead. */
 function closingAsAppendix(parts: LastPhaseParts): Program['phases'] {
   const { heal, serve, read, loading, reading } = stagesOf(parts)
   let plainReads = parts.plainReads()

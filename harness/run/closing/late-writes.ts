@@ -1,4 +1,4 @@
-/** Where reads may be stale, a write that the final reads lack may only be late. So they are repeated for as long as that is open. */
+/** If reads may be stale, a write that the final reads miss may only be late. So they are repeated until it shows, or until its time is over. */
 import { durableCommits } from '../../../checkers/isolation/durable-commits.ts'
 import { durableWrites } from '../../../checkers/linearizability/durable-writes.ts'
 import { type Checker, DEFAULT_BUDGET, type RunFacts } from '../../contracts/checker.ts'
@@ -38,12 +38,9 @@ export class LateWrites {
     const { silenceMs = 0 } = this.#facts
     const limitMs = silenceMs === Infinity ? PATIENCE_MS : silenceMs
     const untilNs = beganNs + limitMs * 1e6
-    for (
-      let [pauseNs, roundNs] = [1e9, beganNs];
-      roundNs < untilNs;
-      pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)
-    ) {
-      // The last answer is recorded only after the conductor has asked for the next operation.
+    let roundNs = beganNs
+    for (let pauseNs = 1e9; roundNs < untilNs; pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS)) {
+      // Yield once first, because the conductor records the last answer only after it has asked for the next operation.
       const nowNs = yield sleep(1)
       // A round may itself wait for late replicas. Only a stated bound needs a read that begins after it.
       if ((silenceMs === Infinity && nowNs >= untilNs) || !this.#isWriteAwaited(this.#checker)) break

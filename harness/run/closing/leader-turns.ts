@@ -173,8 +173,8 @@ export class LeaderTurns {
   }
 
   /**
-   * The heal would cure a majority that has stalled, so it first gets the rest of the recovery time. Every node is asked, because the
-   * store may have kept or chosen another leader than the one that the cuts aim at.
+   * Waits for any write to commit, for the rest of the recovery time, because healing the cuts could cure a stalled majority and hide that. Writes go
+   * to every node, since the store may have another leader than the one that the cuts were meant to elect.
    */
   *#awaitAnyCommit(side: readonly string[], beganNs: number): Stages {
     const workers = [...new Set(this.#voters.flatMap((node) => this.#parts.workersAt(node).slice(0, 1)))]

@@ -49,7 +49,7 @@ export class ReadWatch {
     this.#readings.set(key, reading)
   }
 
-  /** New clients are about to read every key again. What the old ones got, or failed to get, says nothing about them. */
+  /** Forgets the old clients' answers and failures, because new clients are about to read every key again. A doubt about the old ones is kept. */
   beginAgain(demand: number): void {
     this.doubt ??= this.silence(demand)
     this.#failures.clear()

@@ -1,6 +1,12 @@
-/** A node that joins late refuses requests at first. This finds the most nodes that have served one kind of request at the same time. */
+/**
+ * Finds the largest set of nodes that have served one kind of request at the same time. The start of a run does not show how many nodes should serve,
+ * because a node that joins late refuses requests at first.
+ */
 
-/** Nodes serve side by side if each serves, and fails nothing, in so many blocks of successes in a row. A change of the leader spans only two. */
+/**
+ * Successes are counted in blocks. Nodes serve side by side if each of them has successes and no failure in `inRow` consecutive blocks. A change of
+ * the leader cannot look like that, because the old and the new leader share at most two blocks.
+ */
 const BLOCKS = { inRow: 3, successes: 10 }
 
 export class SideBySide {
@@ -11,7 +17,7 @@ export class SideBySide {
   readonly #failed = new Set<string>()
   #successes = 0
 
-  /** After a fault, two nodes may be a deposed leader and its successor, so only more than two count. */
+  /** After a fault, two serving nodes may be a deposed leader and its successor. So from then on, only a set of at least three nodes counts. */
   note(node: string, isServed: boolean, isAfterFault: boolean): void {
     if (isServed) this.#served.add(node)
     else this.#failed.add(node)

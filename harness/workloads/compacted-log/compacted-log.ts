@@ -43,7 +43,7 @@ export const compactedLog: Workload = {
       random: context.random,
       state: { value: 1, oldest: 1 },
       draw: (state, random) => draw(state, random, hasTransactions(context)),
-      // The closing phase gets new keys, because its writes would hide a lost record of an old one.
+      // The closing phase writes only new keys, because a write to an old key would hide the loss of that key's last record.
       observe: (state, { f }) => (f === 'heal-all' ? { ...state, oldest: state.oldest + KEYS_IN_USE } : state),
     }),
   finalGenerator: finalTables,

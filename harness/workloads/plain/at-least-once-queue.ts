@@ -64,10 +64,14 @@ function drain(quietNs: number, awaitsMore = (_nowNs: number) => false): Generat
   return clients(eachWorker(readUntilQuiet({ request, quietNs, awaitsMore, isEmpty: (answer) => answer === null })))
 }
 
-/** All states of this generator share what it knows of the messages, because a copy for each event would take too long. */
+/**
+ * Drains the queue, and keeps reading for up to `PATIENCE_MS` while an acknowledged message is missing. Unlike other generators, this one mutates its
+ * sets, because copying them for each event would be too slow.
+ */
 function drainWhileMissing(): Generator {
   const sending = new Map<Worker, Json>()
-  const [missing, delivered] = [new Set<Json | undefined>(), new Set<Json | undefined>()]
+  const missing = new Set<Json | undefined>()
+  const delivered = new Set<Json | undefined>()
   const following = (reads?: Generator): Generator => ({
     next(context) {
       const untilNs = context.timeNs + PATIENCE_MS * 1e6
