@@ -52,11 +52,16 @@ async function poll() {
     }
 }
 
-/** Remembers the highest number that it has sent, and so skips an event that commits late. */
+/**
+ * Remembers the highest number that it has sent, and so skips an event that commits late. It sends each batch at once. Otherwise it would
+ * fall behind on a busy machine, and might not poll at all while a commit is held.
+ */
 async function pollByNumber() {
-  for (; ; await sleep(50))
-    for (const [, number, id] of (await session('unread')).matchAll(/(\d+):(\d+)/g))
-      await publish(id).then(() => session(`read ${number}`))
+  for (; ; await sleep(50)) {
+    const events = [...(await session('unread')).matchAll(/(\d+):(\d+)/g)]
+    await Promise.all(events.map(([, , id]) => publish(id)))
+    if (events.length > 0) await session(`read ${events.at(-1)[1]}`)
+  }
 }
 
 if (style === 'drops-tables') await session('drop')
