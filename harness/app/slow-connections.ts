@@ -16,8 +16,8 @@ export function slowDelayMs({ scenario, usualDelayMs }: App): number {
 }
 
 type Connection = { readonly destroyed: boolean }
-/** `input` is undefined if its requests show no id. */
-type Chosen = { readonly connection: Connection; readonly input: number | undefined }
+/** `input` is undefined if its requests show no id. Until `awaitedMs`, no other input takes its place, unless it has been delayed. */
+type Chosen = { readonly connection: Connection; readonly input: number | undefined; awaitedMs: number }
 
 export class SlowConnections {
   /** The databases at which a connection has been chosen. */
@@ -37,14 +37,19 @@ export class SlowConnections {
     const { place, positions, rank } = request
     if (place === BROKERS) return
     const slow = this.#slow.get(place)
-    if (slow?.connection === connection) return this.#awaitLaterResult(request)
+    if (slow?.connection === connection) {
+      slow.awaitedMs = 0
+      return this.#awaitLaterResult(request)
+    }
     const first = positions.find(({ input, number }) => number === 1 && this.#isNew(input))
     // A handler may look something up on one connection, and then begin its transaction on another.
     const isOfChosen =
       rank?.follows === false || positions.some(({ input, follows }) => input === slow?.input && !follows)
-    if (isOfChosen) this.#slow.set(place, { connection, input: slow?.input })
-    else if (first !== undefined && slow?.connection.destroyed !== false)
-      this.#slow.set(place, { connection, input: first.input })
+    // If each new input replaced one that is between its two connections, a busy service would have none delayed.
+    const isOver = slow === undefined || (slow.connection.destroyed && performance.now() >= slow.awaitedMs)
+    const awaitedMs = performance.now() + DELAY_MS.least
+    if (isOfChosen) this.#slow.set(place, { connection, input: slow?.input, awaitedMs })
+    else if (first !== undefined && isOver) this.#slow.set(place, { connection, input: first.input, awaitedMs })
     if (this.#slow.has(place)) this.places.add(place)
   }
 
