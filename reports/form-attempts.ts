@@ -6,7 +6,7 @@ import {
   comparisonText,
   deathsIn,
   expectableIn,
-  kindsOf,
+  hiddenIn,
   meetsExpectation,
 } from '../harness/core/results/expectation.ts'
 import { hasOnlyKnown } from '../harness/core/results/known.ts'
@@ -14,6 +14,7 @@ import type { WriteDamage } from '../harness/core/results/missed-write.ts'
 import type { CheckedRecord } from '../harness/core/results/open-questions.ts'
 import { type AttemptSpec, type ScriptRecord, whyNotReached } from '../harness/core/results/script-record.ts'
 import { addedTotals, type Totals } from '../harness/core/results/totals.ts'
+import type { Broken } from '../harness/core/results/unexpected-anomalies.ts'
 import type { Expectation } from '../harness/core/scenario.ts'
 import { mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
 import { crashLines } from './crash-sentences.ts'
@@ -38,6 +39,8 @@ export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict' | 'violatio
   readonly kinds?: readonly string[]
   /** The names of the crashes and exits that no fault explains, if there are any. */
   readonly deaths?: readonly string[]
+  /** The anomalies that others had hidden, if the attempt was searched for them. */
+  readonly hidden?: readonly Broken[]
   /** Set if the attempt is unknown only because of findings that `known` lists. */
   readonly isKnown?: true
   /** Set if only the checks of Raft's internal rules found a violation, which may be unrelated to the guarantee under test. */
@@ -93,9 +96,14 @@ export function formOf(plan: AttemptSpec, attempts: readonly Tries[]): FormAttem
 export function findingsOfAttempt(
   record: CheckedRecord,
   { known }: AttemptSpec,
-): Pick<AttemptResult, 'deaths' | 'isKnown'> {
+): Pick<AttemptResult, 'deaths' | 'hidden' | 'isKnown'> {
   const deaths = deathsIn(record)
-  return { ...(deaths.length > 0 && { deaths }), ...(hasOnlyKnown([record], known) && { isKnown: true }) }
+  const hidden = hiddenIn(record)
+  return {
+    ...(deaths.length > 0 && { deaths }),
+    ...(hidden.length > 0 && { hidden }),
+    ...(hasOnlyKnown([record], known) && { isKnown: true }),
+  }
 }
 
 function crashedTries(tries: readonly KeptTry[]): readonly CrashedTry[] {
@@ -155,13 +163,10 @@ export function comparedWith(expected: Expectation, forms: readonly FormAttempts
   if (expected.verdict === 'valid' && verdict !== 'valid' && forms.every(({ results }) => results.every(passes)))
     return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
   const shown = forms.flatMap((form) => form.shown?.record ?? [])
-  // The search for hidden anomalies runs after `counted` is taken, so the shown records may have further names.
-  const more = [
-    ...shown.flatMap(kindsOf),
-    ...forms.flatMap(({ results }) => results.flatMap(({ deaths = [] }) => deaths)),
-  ]
-  const kinds = [...counted, ...more]
-  const isMet = meetsExpectation(expected, verdict, shown, { kinds, known: forms[0]?.plan.known })
+  const results = forms.flatMap((form) => form.results)
+  const kinds = [...counted, ...results.flatMap(({ deaths = [] }) => deaths)]
+  const hidden = results.flatMap((result) => result.hidden ?? [])
+  const isMet = meetsExpectation(expected, verdict, shown, { kinds, hidden, known: forms[0]?.plan.known })
   return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }
 

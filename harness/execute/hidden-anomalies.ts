@@ -1,13 +1,12 @@
 /** Adds the anomalies that others hide to each kind of result, before `known` or a baseline can excuse it. */
 import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
-import type { FormAttempts } from '../../reports/form-attempts.ts'
+import type { KeptTry } from '../../reports/form-attempts.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { Case } from '../core/case.ts'
 import type { History } from '../core/history/history.ts'
-import { namesAnomaly } from '../core/known-option.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import type { Expectation } from '../core/scenario.ts'
+import type { ScriptRecord } from '../core/results/script-record.ts'
 import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
@@ -34,22 +33,19 @@ export function withHiddenInRecord(record: RunRecord, history: History, facts: R
   return withHiddenAnomalies(record, { ...facts, hasClosingPhase: isCounted || undefined }, () => history)
 }
 
-export function withHiddenInForm(form: FormAttempts, attempted: PreparedAttempt): FormAttempts {
-  const { shown } = form
-  if (shown === undefined) return form
-  const facts = { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }
-  const history = () => readHistoryFile(join(shown.folder, HISTORY_FILE)).history
-  return { ...form, shown: { ...shown, record: withHiddenAnomalies(shown.record, facts, history) } }
+export function withHiddenInTry<Judged extends Pick<ScriptRecord, 'results'>>(
+  judged: Judged,
+  attempted: PreparedAttempt,
+  history: () => History,
+): Judged {
+  return withHiddenAnomalies(judged, { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }, history)
 }
 
-/** Searches for hidden anomalies only if one is expected, since that one may hide a worse one. Otherwise any violation already fails the caller. */
-export function withHiddenBehind(
-  expected: Expectation | undefined,
-  form: FormAttempts,
-  prepared: readonly PreparedAttempt[],
-): FormAttempts {
-  const attempted = prepared.find(({ spec }) => spec === form.plan)
-  return attempted && namesAnomaly(expected) ? withHiddenInForm(form, attempted) : form
+export function withHiddenInKept({ record, folder }: KeptTry, attempted: PreparedAttempt): KeptTry {
+  return {
+    folder,
+    record: withHiddenInTry(record, attempted, () => readHistoryFile(join(folder, HISTORY_FILE)).history),
+  }
 }
 
 export function withHiddenInCase(

@@ -35,7 +35,7 @@ import { withProject } from '../execute/guarantees/own-project.ts'
 import { checkAccept, type PreparedAttempt, prepareAttempts } from '../execute/guarantees/prepare-attempts.ts'
 import { runsAlone } from '../execute/guarantees/real-forms.ts'
 import { type FormsOptions, reportedForm, runForms } from '../execute/guarantees/run-forms.ts'
-import { withHiddenInCase, withHiddenInForm, withHiddenInRun } from '../execute/hidden-anomalies.ts'
+import { withHiddenInCase, withHiddenInRun } from '../execute/hidden-anomalies.ts'
 import { warnOfUnknownNames } from '../execute/known-names.ts'
 import { isOutOfTime, type Observer } from '../execute/observer.ts'
 import { getImages } from '../execute/prepare-cluster.ts'
@@ -199,10 +199,9 @@ async function formsUntilInvalid(
     unjudged = directory
   }
   try {
-    for await (const { attempts: ran } of runForms(plans, options, { ...observer, onBegun })) {
+    const findsHidden = expected === undefined || expected.anomaly !== undefined
+    for await (const { attempts } of runForms(plans, { ...options, findsHidden }, { ...observer, onBegun })) {
       unjudged = undefined
-      const plan = plans.find(({ spec }) => spec === ran.plan) as PreparedAttempt
-      const attempts = expected && !expected.anomaly ? ran : withHiddenInForm(ran, plan)
       forms.push(attempts)
       // Stop at the first of the scenario's scripts that finds a violation, because an error in a later one would cause
       // a retry and lose this verdict. But continue if the suite expects a specific anomaly that has not shown yet.

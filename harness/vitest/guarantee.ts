@@ -7,12 +7,12 @@ import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { comparedWith, type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { FRESHNESS_UNTESTED } from '../../reports/guarantee-limits.ts'
 import { formText } from '../../reports/text/guarantees.ts'
+import { namesAnomaly } from '../core/known-option.ts'
 import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { expectationOf } from '../core/option-values.ts'
 import { withProject } from '../execute/guarantees/own-project.ts'
 import { checkAccept, prepareAttempts } from '../execute/guarantees/prepare-attempts.ts'
 import { runForms } from '../execute/guarantees/run-forms.ts'
-import { withHiddenBehind } from '../execute/hidden-anomalies.ts'
 import type { Observer } from '../execute/observer.ts'
 import { warnOfCrashes } from '../execute/warn-of-crashes.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
@@ -47,10 +47,10 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
         const available = await allOnAvailableVersion(prepared, observer)
         for await (const { attempts } of runForms(
           available,
-          { repeat, out, stopOnViolation },
+          { repeat, out, stopOnViolation, findsHidden: namesAnomaly(expected) },
           { ...observer, testName: name },
         ))
-          forms.push(withHiddenBehind(expected, attempts, available))
+          forms.push(attempts)
         return forms
       }
       const forms = await runInTest(

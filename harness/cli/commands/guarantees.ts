@@ -17,6 +17,7 @@ import {
 } from '../../../reports/write.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import { invariant } from '../../core/errors.ts'
+import { namesAnomaly } from '../../core/known-option.ts'
 import { readOption } from '../../core/option-rows.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
@@ -27,7 +28,6 @@ import { prepareOnSystems } from '../../execute/guarantees/prepare-on-systems.ts
 import { type FormResult, hasOwnCluster } from '../../execute/guarantees/real-forms.ts'
 import { type FormsOptions, repeatTry, reportedForm, runForms } from '../../execute/guarantees/run-forms.ts'
 import { storedHistory } from '../../execute/guarantees/stored-attempt.ts'
-import { withHiddenBehind } from '../../execute/hidden-anomalies.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { indexRuns, warnOfUnwritten } from '../../execute/write-reports.ts'
 import { loadNamedScripts, loadNamedSystems } from '../../plugins/plugins-of-options.ts'
@@ -72,9 +72,17 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
     const onLeftOut = (form: LeftOutForm) => leftOut.push(form)
     const showEnd = progressOf(prepared.length, terminal)
     const onUntested = (form: FormAttempts) => showEnd(form, true)
-    const options = { ...jobs, repeat, out, stopOnViolation, onLeftOut, onUntested }
+    const options = {
+      ...jobs,
+      repeat,
+      out,
+      stopOnViolation,
+      onLeftOut,
+      onUntested,
+      findsHidden: namesAnomaly(expected),
+    }
     for await (const form of runForms(prepared, options, terminal)) {
-      forms.push({ ...form, attempts: withHiddenBehind(expected, form.attempts, prepared) })
+      forms.push(form)
       forms.sort((a, b) => placeOf(a) - placeOf(b))
       showEnd(form.attempts)
       if (given.json !== true && prepared.length === 1)

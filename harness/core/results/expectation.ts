@@ -3,14 +3,14 @@ import { doubtsOf, isDeathName, nameOfDoubt, REASONS } from '../doubts/doubt.ts'
 import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import { expectedText } from '../option-values.ts'
 import type { Expectation } from '../scenario.ts'
-import { type Anomaly, namesOf, type Verdict } from '../verdict.ts'
+import { type Anomaly, namesOf, namingOf, type Verdict } from '../verdict.ts'
 import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
 import { ANOMALY_NAMES } from './anomaly-kinds.ts'
 import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
 import { byRank, namingAnomaly } from './lead-anomaly.ts'
 import type { ScriptRecord } from './script-record.ts'
 import type { KnownAnomalies } from './suite-result.ts'
-import { unexpectedBeside } from './unexpected-anomalies.ts'
+import { type Broken, unexpectedBeside } from './unexpected-anomalies.ts'
 
 const NAMES_MAX = 4
 
@@ -25,26 +25,30 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return anomaly === undefined ? !isAssertion : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
-/** `kinds` may include names that were found by runs whose records are no longer kept. `known` lists the crashes and exits to accept. */
-type Beside = { readonly kinds?: readonly string[]; readonly known?: KnownAnomalies | undefined }
+/** `kinds` and `hidden` may include the findings of runs whose records are no longer kept. `known` lists the crashes and exits to accept. */
+type Beside = {
+  readonly kinds?: readonly string[]
+  readonly hidden?: readonly Broken[]
+  readonly known?: KnownAnomalies | undefined
+}
 
 /** Returns true if what was expected is found, and nothing else. */
 export function meetsExpectation(
   expected: Expectation,
   verdict: Verdict,
   records: readonly Checked[],
-  { kinds = records.flatMap(expectableIn), known }: Beside = {},
+  { kinds = records.flatMap(expectableIn), ...beside }: Beside = {},
 ): boolean {
-  return isExpected(expected, verdict, kinds) && unexpectedIn(expected, records, { kinds, known }).length === 0
+  return isExpected(expected, verdict, kinds) && unexpectedIn(expected, records, { kinds, ...beside }).length === 0
 }
 
 /** Returns the names of the violations, crashes and exits that the expectation does not accept. A bare `invalid` accepts all. */
 export function unexpectedIn(
   { verdict, anomaly }: Expectation,
   records: readonly Checked[],
-  { kinds = [], known }: Beside = {},
+  { kinds = [], hidden = [], known }: Beside = {},
 ): readonly string[] {
-  const broken = records.flatMap(brokenIn)
+  const broken = [...records.flatMap(brokenIn), ...hidden]
   if (verdict !== 'invalid') return broken.map(({ name }) => name)
   if (anomaly === undefined) return []
   // `kinds` may have anomalies that `broken` lacks: those of runs without a record, and losses that appear only in the totals.
@@ -60,6 +64,20 @@ export function unexpectedIn(
 /** Returns the names of a run's crashes and exits that no fault explains. */
 export function deathsIn(record: Checked): readonly string[] {
   return doubtsOf(record).map(nameOfDoubt).filter(isDeathName)
+}
+
+/** Returns the anomalies that others had hidden, without their bulky evidence. */
+export function hiddenIn(record: Checked): readonly Broken[] {
+  return brokenIn(record).flatMap((each) => {
+    if (!('wasHidden' in each)) return []
+    const { group, restates, isOfRefusal } = each
+    return {
+      ...namingOf(each),
+      ...(group && { group }),
+      ...(restates && { restates }),
+      ...(isOfRefusal && { isOfRefusal }),
+    }
+  })
 }
 
 function unlistedDeaths(names: readonly string[], known: KnownAnomalies = {}): readonly string[] {

@@ -24,6 +24,7 @@ import { SpareSite } from '../../runtime/docker/spare-site.ts'
 import { LoadWatch, watchBusyShare } from '../../runtime/host/busy-share.ts'
 import { wasRunning } from '../../scenario/possible-families.ts'
 import { checkWithoutServer } from '../check-new-client.ts'
+import { withHiddenInKept } from '../hidden-anomalies.ts'
 import type { Observer } from '../observer.ts'
 import { getImages } from '../prepare-cluster.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
@@ -239,14 +240,14 @@ export class RealForms {
   }
 
   *#conclude({ turn, tries: last, error }: EndedTurn): Generator<FormResult> {
-    const { repeat, stopOnViolation } = this.#options
+    const { repeat, stopOnViolation, findsHidden } = this.#options
     const { attempts, begun } = turn.open
     if (error !== undefined) return this.#stopWith(error)
     const tries = [...(turn.earlier?.tries ?? []), ...last]
     // A try's own file would otherwise fail a build that collects every junit.xml.
     for (const { folder, record } of turn.earlier === undefined ? [] : tries.slice(0, -1))
       warnOfUnwritten(folder, writeJunitOfEarlierTry(folder, record), this.#observer)
-    attempts.push(tries)
+    attempts.push(findsHidden ? tries.map((each) => withHiddenInKept(each, turn.open.form)) : tries)
     if (stopOnViolation && tries.at(-1)?.record.verdict === 'invalid') this.#isStopped = true
     this.#unreported.add(turn.open)
     if (attempts.length < begun || (begun < repeat && !this.#isStopped)) return

@@ -23,6 +23,7 @@ import { startSimCluster, startWithLeader } from '../../simulator/runtime/cluste
 import type { SimObserver } from '../../simulator/runtime/observer.ts'
 import { testOf } from '../ci-variables.ts'
 import { displayPath } from '../display-path.ts'
+import { withHiddenInTry } from '../hidden-anomalies.ts'
 import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
 import { commandOfPages } from '../pasteable.ts'
@@ -48,12 +49,23 @@ type JudgedTry = Pick<
 /**
  * A task for a worker thread: `count` attempts of the spec, with seeds that count up from the spec's seed plus `first`.
  */
-export type SimulationTask = { readonly spec: AttemptSpec; readonly first: number; readonly count: number }
+export type SimulationTask = {
+  readonly spec: AttemptSpec
+  readonly first: number
+  readonly count: number
+  readonly findsHidden: boolean
+}
 
-export async function serveSimulations({ spec, first, count }: SimulationTask): Promise<readonly AttemptResult[]> {
+export async function serveSimulations({
+  spec,
+  first,
+  count,
+  findsHidden,
+}: SimulationTask): Promise<readonly AttemptResult[]> {
   // A new worker thread has none of the spec's plugins yet.
   const prepared = resolveAttempt(spec, systemsOf(await loadPlugins(spec.plugins ?? [])))
-  return Array.from({ length: count }, (_, i) => simulate({ ...prepared, spec: nthAttempt(spec, first + i) }))
+  const judgeTry = (oneTry: PreparedAttempt) => judgeInMemory(oneTry, findsHidden)
+  return Array.from({ length: count }, (_, i) => simulate({ ...prepared, spec: nthAttempt(spec, first + i) }, judgeTry))
 }
 
 /** Returns the spec of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
@@ -91,9 +103,10 @@ export function simulate(
   }
 }
 
-function judgeInMemory(oneTry: PreparedAttempt): JudgedTry {
+function judgeInMemory(oneTry: PreparedAttempt, findsHidden = false): JudgedTry {
   const finished = simulateTry(oneTry)
-  return { ...finished.details, ...judgeAttempt(finished) }
+  const judged = { ...finished.details, ...judgeAttempt(finished) }
+  return findsHidden ? withHiddenInTry(judged, oneTry, () => finished.evidence.history) : judged
 }
 
 /** Executes the script once in the simulator, and writes its files and reports into a new folder below `out`. */

@@ -14,6 +14,7 @@ import {
 } from '../../../reports/form-attempts.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import { inOrder } from '../../simulator/campaign/pool.ts'
+import { withHiddenInKept } from '../hidden-anomalies.ts'
 import type { Observer } from '../observer.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'
@@ -39,6 +40,8 @@ export type SimulatedOptions = {
   readonly out: string
   /** The most attempts at once. In the simulator, the default is one for each core. */
   readonly jobs?: number | undefined
+  /** The caller accepts some anomaly, and that one may hide a worse one. So each invalid attempt is searched for those. */
+  readonly findsHidden?: boolean
 }
 
 /**
@@ -48,16 +51,17 @@ export type SimulatedOptions = {
  */
 export async function* simulatedForms(
   forms: readonly PreparedAttempt[],
-  { repeat, out, jobs = availableParallelism() }: SimulatedOptions,
+  options: SimulatedOptions,
   observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
-  const later = attemptsOf(forms, repeat, jobs, observer.signal)
+  const { repeat } = options
+  const later = attemptsOf(forms, options, observer.signal)
   try {
     for (const each of forms) {
       await setImmediate() // Signal handlers can run here.
       observer.signal?.throwIfAborted()
       // The first repetition of a scenario always writes its files. Later ones write none, and are re-run if they are worth storing.
-      const first = keepAttempt(each, out, observer)
+      const first = keepAttempt(each, options, observer)
       const [results, kept] = [[first.result], [first.tries]]
       observer.onProgress?.(() => `${each.spec.scenario}:${each.spec.form} ${results.length}/${repeat}`)
       while (results.length < repeat) {
@@ -66,7 +70,7 @@ export async function* simulatedForms(
         // The report shows the worst attempt, so that one is kept even if attempts that missed their situation have filled the list.
         const isWorst = result.verdict !== 'valid' && results.every((earlier) => gravityOf(earlier) < gravityOf(result))
         if (isWorst || ((result.verdict !== 'valid' || result.tries > 1) && kept.length < KEPT_MAX))
-          kept.push(keepAttempt({ ...each, spec: nthAttempt(each.spec, results.length) }, out, observer).tries)
+          kept.push(keepAttempt({ ...each, spec: nthAttempt(each.spec, results.length) }, options, observer).tries)
         results.push(result)
         observer.onProgress?.(() => `${each.spec.scenario}:${each.spec.form} ${results.length}/${repeat}`)
       }
@@ -80,12 +84,13 @@ export async function* simulatedForms(
 
 function keepAttempt(
   prepared: PreparedAttempt,
-  out: string,
+  { out, findsHidden }: SimulatedOptions,
   observer: Observer,
 ): { readonly result: AttemptResult; readonly tries: Tries } {
   const tries: Tries[number][] = []
   const result = simulate(prepared, (oneTry) => {
-    const kept = simulateAndKeep(oneTry, out, observer)
+    const stored = simulateAndKeep(oneTry, out, observer)
+    const kept = findsHidden ? withHiddenInKept(stored, oneTry) : stored
     tries.push(kept)
     return kept.record
   })
@@ -93,11 +98,12 @@ function keepAttempt(
 }
 
 /** Repeats each scenario in turn, and yields the result of every repetition except the first, which the caller runs itself. */
-async function* attemptsOf(forms: readonly PreparedAttempt[], repeat: number, workers: number, signal?: AbortSignal) {
+async function* attemptsOf(forms: readonly PreparedAttempt[], options: SimulatedOptions, signal?: AbortSignal) {
+  const { repeat, jobs: workers = availableParallelism() } = options
   const parcels =
     forms.length * repeat < ATTEMPTS_FOR_THREADS
-      ? servedHere(tasksOf(forms, repeat, 1), signal)
-      : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(forms, repeat, PARCEL), {
+      ? servedHere(tasksOf(forms, options, 1), signal)
+      : inOrder<SimulationTask, readonly AttemptResult[]>(tasksOf(forms, options, PARCEL), {
           module: entryPoint('harness/execute/guarantees/simulated-attempts-worker'),
           workers,
           signal,
@@ -105,9 +111,14 @@ async function* attemptsOf(forms: readonly PreparedAttempt[], repeat: number, wo
   for await (const parcel of parcels) yield* parcel
 }
 
-function* tasksOf(forms: readonly PreparedAttempt[], repeat: number, parcel: number): Generator<SimulationTask> {
+function* tasksOf(
+  forms: readonly PreparedAttempt[],
+  { repeat, findsHidden = false }: SimulatedOptions,
+  parcel: number,
+): Generator<SimulationTask> {
   for (const { spec } of forms)
-    for (let first = 1; first < repeat; first += parcel) yield { spec, first, count: Math.min(parcel, repeat - first) }
+    for (let first = 1; first < repeat; first += parcel)
+      yield { spec, first, count: Math.min(parcel, repeat - first), findsHidden }
 }
 
 async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal | undefined) {
