@@ -37,7 +37,7 @@ function sample(changes: readonly SampleOperation[], ...states: readonly ObjectS
 export const TOPOLOGY_ANOMALIES: DeclaredAnomalies = {
   'lost-object': {
     meaning:
-      'a node lacks an acknowledged object, binding or message, or has an object with another id in its place; for an owned object, only its living owner counts',
+      'a node lacks an acknowledged object, binding or message, or has another object in its place; for an owned object, only its living owner counts',
     samples: [
       { invalid: sample([MAKE], THERE, GONE), valid: sample([MAKE, MAY_REMOVE], GONE, GONE) },
       { invalid: sample([MAKE_OWNED], { ...GONE, isOfOwner: true }), valid: sample([MAKE_OWNED], GONE) },

@@ -149,7 +149,7 @@ describe.each([
 
     it.each([
       ['with check=durability', 'plain-register', { set: ['check=durability', 'quiet=2s'] }, 'lost-write'],
-      ['in transactions at a weak level', 'rw-register', { set: ['check=read-committed'] }, 'lost-write'],
+      ['in transactions at a weak level', 'rw-register', { set: ['check=read-committed', 'quiet=2s'] }, 'lost-write'],
       ["in a user's workload that overwrites one key", 'plain-register', { changes: overwriting }, 'stale-read'],
     ])('%s', async (_, workload, options, anomaly) => {
       const { verdict, anomalies } = await run(workload, rollsBack, options)
