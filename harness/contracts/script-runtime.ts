@@ -40,7 +40,7 @@ export function after<First, Result>(
 export interface ScriptRuntime {
   readonly cluster: Pick<
     AsyncCluster | SimCluster,
-    'nodes' | 'ports' | 'leader' | 'status' | 'messages' | 'findValues'
+    'nodes' | 'ports' | 'leader' | 'status' | 'messages' | 'findValues' | 'exitsAtStart'
   > &
     Pick<AsyncCluster, 'isLeaderInferred' | 'terms' | 'backOffMaxMs'>
   /** The number of events so far, if the cluster is simulated. */

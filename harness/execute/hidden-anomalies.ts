@@ -1,22 +1,15 @@
 /** Adds the anomalies that others hide to each kind of result, before `known` or a baseline can excuse it. */
-import { join } from 'node:path'
 import { withHiddenAnomalies } from '../../checkers/compose.ts'
-import type { KeptTry } from '../../reports/form-attempts.ts'
 import type { RunFacts } from '../contracts/checker.ts'
 import type { Case } from '../core/case.ts'
 import type { History } from '../core/history/history.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import type { ScriptRecord } from '../core/results/script-record.ts'
-import { checksOf } from '../run/attempt/attempt-clients.ts'
 import { whyNotRecovered } from '../run/judge/judge.ts'
 import { factsOfRun } from '../run/judge/run-facts.ts'
-import { readHistoryFile } from '../run/store/reader.ts'
-import { HISTORY_FILE } from '../run/store/store.ts'
 import type { PreparedRun } from '../scenario/prepare-run.ts'
 import type { CaseParts } from '../simulator/campaign/case-parts.ts'
 import type { CaseRun } from '../simulator/campaign/run-case.ts'
 import type { FinishedRun } from './finished-run.ts'
-import type { PreparedAttempt } from './guarantees/prepare-attempts.ts'
 
 export function withHiddenInRun({ record, history }: FinishedRun, run: PreparedRun): RunRecord {
   const facts = factsOfRun(
@@ -31,21 +24,6 @@ export function withHiddenInRecord(record: RunRecord, history: History, facts: R
   // The closing phase settles the question of losses only if one of the workload's checkers has counted them.
   const isCounted = record.closing !== undefined && record.results.some(({ totals }) => totals?.lost !== undefined)
   return withHiddenAnomalies(record, { ...facts, hasClosingPhase: isCounted || undefined }, () => history)
-}
-
-export function withHiddenInTry<Judged extends Pick<ScriptRecord, 'results'>>(
-  judged: Judged,
-  attempted: PreparedAttempt,
-  history: () => History,
-): Judged {
-  return withHiddenAnomalies(judged, { ...checksOf(attempted).facts, hasOneLog: attempted.system.hasOneLog }, history)
-}
-
-export function withHiddenInKept({ record, folder }: KeptTry, attempted: PreparedAttempt): KeptTry {
-  return {
-    folder,
-    record: withHiddenInTry(record, attempted, () => readHistoryFile(join(folder, HISTORY_FILE)).history),
-  }
 }
 
 export function withHiddenInCase(

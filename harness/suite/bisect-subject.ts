@@ -5,6 +5,7 @@ import { isExpected } from '../core/results/expectation.ts'
 import { findingNamed, findingsOfRun, type RunFinding, showsFinding } from '../core/results/finding.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import type { Failure } from '../core/results/suite-result.ts'
+import type { Verdict } from '../core/verdict.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
@@ -15,7 +16,7 @@ import { isRun, storedKind } from '../run/store/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
 import { prepareStoredRun } from '../scenario/prepare-stored-run.ts'
 import { outcomeWord, type Search } from './bisect-text.ts'
-import { type AttemptOutcome, bisectVersions, type Certainty } from './bisection.ts'
+import { bisectVersions, type Certainty } from './bisection.ts'
 import { cellRunner, runAsCell } from './cell-runner.ts'
 import { type Cell, requireFitting } from './cells.ts'
 import type { CellRun } from './judged-run.ts'
@@ -113,8 +114,9 @@ export async function searchBranch(
 ): Promise<Search> {
   const failures = new Map<string, Search['failures'][string]>()
   const obstacles = new Map<string, string>()
+  const suspects = new Set<string>()
   let hasOtherVerdicts = false
-  const attempt = async (version: string, earlier: number, label: string): Promise<AttemptOutcome> => {
+  const attempt = async (version: string, earlier: number, label: string): Promise<Verdict> => {
     const { run, firstSeed, finding } = runners.get(version) as Runner
     try {
       const ran = await run((firstSeed + earlier) % SEED_COUNT, { ...prefixed(observer, () => `${label}: `), out })
@@ -131,16 +133,17 @@ export async function searchBranch(
       obstacles.set(version, errorForReport(error))
       // An old version may only dislike the configuration, so its death proves nothing. But it may be the very failure that is sought.
       const sought = finding?.name ?? anomaly
-      if (isAfterDeath(error) && (sought === undefined || isDeathName(sought))) return 'may have failed'
+      if (isAfterDeath(error) && (sought === undefined || isDeathName(sought))) suspects.add(version)
     }
     return 'unknown'
   }
-  const bisection = await bisectVersions(versions, certainty, async (version, earlier) => {
+  const announced = async (version: string, earlier: number): Promise<Verdict> => {
     const label = `${version}, attempt ${earlier + 1}`
     const verdict = await attempt(version, earlier, label)
     observer.onMessage?.(`${name} on ${label}: ${outcomeWord(verdict, hasOtherVerdicts)}`)
     return verdict
-  })
+  }
+  const bisection = await bisectVersions(versions, certainty, announced, suspects)
   return {
     subject: name,
     branch,

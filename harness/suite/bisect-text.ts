@@ -3,7 +3,8 @@
 import { counted, wrapped } from '../../reports/format.ts'
 import { table } from '../../reports/text/table.ts'
 import type { Failure } from '../core/results/suite-result.ts'
-import type { AttemptOutcome, Bisection, Boundary, Certainty, TestedVersion } from './bisection.ts'
+import type { Verdict } from '../core/verdict.ts'
+import type { Bisection, Boundary, Certainty, TestedVersion } from './bisection.ts'
 
 /** The bisection of one run or scenario over the versions of one release branch. */
 export type Search = Bisection & {
@@ -43,7 +44,7 @@ export function searchText(search: Search, { confidence, rate, maxAttempts }: Ce
   return `${lines.join('\n')}\n\n`
 }
 
-export function outcomeWord(verdict: AttemptOutcome, hasOtherVerdicts = false): string {
+export function outcomeWord(verdict: Verdict, hasOtherVerdicts = false): string {
   return verdict === 'invalid' && hasOtherVerdicts ? 'failed' : verdict
 }
 

@@ -15,9 +15,6 @@ export type Certainty = {
   readonly maxAttempts: number
 }
 
-/** An attempt `may have failed` if it ended without a verdict, but with signs of the failure. Its version can then fail, but not pass. */
-export type AttemptOutcome = Verdict | 'may have failed'
-
 type Counts = { [verdict in Verdict]: number }
 
 export type TestedVersion = Readonly<Counts> & {
@@ -43,7 +40,7 @@ export type Bisection = {
   readonly needed: number
 }
 
-type Tally = Counts & { readonly version: string; unknownInRow: number; mayFail: boolean }
+type Tally = Counts & { readonly version: string; unknownInRow: number }
 
 /**
  * If no reproduction rate is given, failing versions are rerun until this many runs were invalid, in order to estimate
@@ -68,11 +65,15 @@ export function attemptsNeeded(
   return Math.max(1, needed)
 }
 
-/** The callback `attempt` receives a version, and the number of earlier attempts at that version. */
+/**
+ * The callback `attempt` receives a version, and the number of earlier attempts at that version. It adds the version to `suspects` if an
+ * attempt without a verdict may have had the failure. Such a version can fail, but it cannot pass.
+ */
 export async function bisectVersions(
   versions: readonly string[],
   certainty: Certainty,
-  attempt: (version: string, earlier: number) => Promise<AttemptOutcome>,
+  attempt: (version: string, earlier: number) => Promise<Verdict>,
+  suspects: ReadonlySet<string> = new Set(),
 ): Promise<Bisection> {
   const tallies: readonly Tally[] = versions.map((version) => ({
     version,
@@ -80,7 +81,6 @@ export async function bisectVersions(
     invalid: 0,
     unknown: 0,
     unknownInRow: 0,
-    mayFail: false,
   }))
   // Divide the allowed error probability among the steps of the binary search, because one wrong step misleads all of
   // it.
@@ -93,15 +93,13 @@ export async function bisectVersions(
       { valid: sum('valid'), invalid: sum('invalid') },
       failing.length > 0 ? ofStep : certainty,
     )
-    const tested = tallies.map((tally) => testedOf(tally, needed, certainty))
+    const tested = tallies.map((tally) => testedOf(tally, needed, certainty, suspects.has(tally.version)))
     const isMeasuring = certainty.rate === undefined && sum('invalid') < FAILURES_TO_MEASURE && tested.some(isOpen)
     const measured = isMeasuring ? failing.find((tally) => !isExhausted(tally, certainty)) : undefined
     const version = (measured ?? nextToTest(tested))?.version
     const next = tallies.find((tally) => tally.version === version)
     if (next === undefined) return { versions: tested, boundaries: gapsIn(tested).map(boundaryOf), needed }
-    const outcome = await attempt(next.version, attemptsOf(next))
-    const verdict = outcome === 'may have failed' ? 'unknown' : outcome
-    next.mayFail ||= outcome === 'may have failed'
+    const verdict = await attempt(next.version, attemptsOf(next))
     next[verdict] += 1
     next.unknownInRow = verdict === 'unknown' ? next.unknownInRow + 1 : 0
   }
@@ -115,10 +113,10 @@ function isExhausted(tally: Tally, { maxAttempts }: Certainty): boolean {
   return tally.unknownInRow >= UNKNOWN_IN_ROW_MAX || attemptsOf(tally) >= maxAttempts
 }
 
-function testedOf(tally: Tally, needed: number, certainty: Certainty): TestedVersion {
-  const { unknownInRow: _, mayFail, ...counts } = tally
+function testedOf(tally: Tally, needed: number, certainty: Certainty, isSuspect: boolean): TestedVersion {
+  const { unknownInRow: _, ...counts } = tally
   if (tally.invalid > 0) return { ...counts, state: 'fails' }
-  if (tally.valid >= needed) return { ...counts, state: mayFail ? 'undecided' : 'passes' }
+  if (tally.valid >= needed) return { ...counts, state: isSuspect ? 'undecided' : 'passes' }
   return { ...counts, state: isExhausted(tally, certainty) ? 'undecided' : 'not needed' }
 }
 

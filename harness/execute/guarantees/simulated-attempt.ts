@@ -23,12 +23,12 @@ import { startSimCluster, startWithLeader } from '../../simulator/runtime/cluste
 import type { SimObserver } from '../../simulator/runtime/observer.ts'
 import { testOf } from '../ci-variables.ts'
 import { displayPath } from '../display-path.ts'
-import { withHiddenInTry } from '../hidden-anomalies.ts'
 import { startMonitored } from '../monitored-cluster.ts'
 import type { Observer } from '../observer.ts'
 import { commandOfPages } from '../pasteable.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
+import { withHiddenInTry } from './hidden-in-attempts.ts'
 import { type PreparedAttempt, replayOf, resolveAttempt } from './prepare-attempts.ts'
 
 type JudgedTry = Pick<

@@ -14,8 +14,8 @@ import {
 } from '../../../reports/form-attempts.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import { inOrder } from '../../simulator/campaign/pool.ts'
-import { withHiddenInKept } from '../hidden-anomalies.ts'
 import type { Observer } from '../observer.ts'
+import { withHiddenInKept } from './hidden-in-attempts.ts'
 import type { PreparedAttempt } from './prepare-attempts.ts'
 import { nthAttempt, type SimulationTask, serveSimulations, simulate, simulateAndKeep } from './simulated-attempt.ts'
 

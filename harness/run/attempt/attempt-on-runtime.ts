@@ -86,7 +86,9 @@ export function watchServers({
   runtime,
 }: Pick<AttemptParts, 'scenario' | 'spec' | 'system' | 'runtime'>): ServerWatch {
   const families = familiesOf(scenario, spec.form)
-  return new ServerWatch({ scenario: spec, system, families }, runtime.cluster.nodes, system.runtime !== 'sim')
+  const servers = new ServerWatch({ scenario: spec, system, families }, runtime.cluster.nodes, system.runtime !== 'sim')
+  servers.noteEarlier(runtime.cluster.exitsAtStart)
+  return servers
 }
 
 /** The caller can ask `servers` even if the attempt throws, and must end that watch before it stops the servers. */

@@ -61,7 +61,6 @@ export async function runContainerAttempt(parts: ContainerAttemptParts, cluster:
   // An attempt in containers cannot be reproduced from a seed, so the seed only has to differ between attempts.
   const seed = parts.startedAt.getTime() % 2 ** 31
   const servers = watchServers({ ...parts, runtime })
-  servers.noteEarlier(cluster.exitsAtStart)
   const running = runAttemptOnRuntime({ ...parts, seed, runtime, record: (op) => store.append(op), onStep }, servers)
   const { notes, reasons, isScriptDone, conductor, closing, stall, ...script } = await runtime
     .run(running)

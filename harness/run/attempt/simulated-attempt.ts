@@ -44,7 +44,6 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   const areLogsContradictory = () => contradictionsInLogs(cluster.raftEvidence?.(false) ?? NOTHING).length > 0
   const runtime = new SimRuntime(cluster)
   const servers = watchServers({ ...parts, runtime })
-  servers.noteEarlier(cluster.exitsAtStart)
   const attempt: AttemptParts = {
     ...parts,
     seed,
