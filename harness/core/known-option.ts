@@ -42,19 +42,19 @@ type Asked = {
   readonly stopOnViolation?: unknown
 }
 
-/** Returns true for `invalid:NAME`. Only that expectation fails if the run also has a crash or an exit, so only it can be combined with `known`. */
-export function namesAnomaly(expect: Asked['expect']): boolean {
+/** Returns true for `invalid:NAME` and `unknown:CODE`. Only these fail if the run also has a crash or an exit, so only they can be combined with `known`. */
+export function isNamedExpectation(expect: Asked['expect']): boolean {
   const expected = typeof expect === 'string' ? expectationOf(expect) : expect
-  return expected?.verdict === 'invalid' && expected.anomaly !== undefined
+  return expected?.anomaly !== undefined
 }
 
 /** Throws UsageError NOT_TOGETHER if `known` is combined with an option that could make it hide a second anomaly. */
 export function checkKnown({ known, expect, stopOnViolation }: Asked): void {
   if (known === undefined || (expect === undefined && stopOnViolation !== true)) return
-  if (stopOnViolation === true || !namesAnomaly(expect))
+  if (stopOnViolation === true || !isNamedExpectation(expect))
     throw new UsageError(
       'NOT_TOGETHER',
-      `known cannot be combined with ${stopOnViolation === true ? 'stopOnViolation' : 'expect, unless that names an anomaly'}`,
+      `known cannot be combined with ${stopOnViolation === true ? 'stopOnViolation' : 'expect, unless that names an anomaly or a finding'}`,
       {
         hint: 'With both, a known anomaly could hide another. Remove one of them.',
       },

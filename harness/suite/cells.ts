@@ -7,7 +7,7 @@ import { assignmentsOf } from '../core/configuration.ts'
 import { isFindingName } from '../core/doubts/doubt.ts'
 import { UsageError } from '../core/errors.ts'
 import { hasFields } from '../core/json.ts'
-import { namesAnomaly } from '../core/known-option.ts'
+import { isNamedExpectation } from '../core/known-option.ts'
 import { dashed, rowsIn } from '../core/option-rows.ts'
 import { USERS_CLUSTER } from '../core/options.ts'
 import { RISKS, SAFE_RISKS } from '../core/results/risks.ts'
@@ -202,13 +202,13 @@ function cellOf(
 }
 
 /**
- * Returns the suite's options as one cell inherits them. A cell with its own `expect` inherits no known anomalies. If it expects a named anomaly, it
- * still inherits the known crashes and other findings, which may occur beside that anomaly.
+ * Returns the suite's options as one cell inherits them. A cell with its own `expect` inherits no known anomalies. If it names what it expects, it
+ * still inherits the known crashes and other findings, which may occur beside that.
  */
 function inheritedBy({ expect }: CellOptions, common: CellOptions): CellOptions {
   if (expect === undefined) return common
   const { known = {}, ...rest } = common
-  const findings = Object.entries(known).filter(([name]) => isFindingName(name) && namesAnomaly(expect))
+  const findings = Object.entries(known).filter(([name]) => isFindingName(name) && isNamedExpectation(expect))
   return findings.length === 0 ? rest : { ...rest, known: Object.fromEntries(findings) }
 }
 

@@ -7,7 +7,7 @@ import { diagnosisParagraphs } from '../../reports/diagnosis/raft-diagnosis.ts'
 import { comparedWith, type FormAttempts, foundIn } from '../../reports/form-attempts.ts'
 import { FRESHNESS_UNTESTED } from '../../reports/guarantee-limits.ts'
 import { formText } from '../../reports/text/guarantees.ts'
-import { namesAnomaly } from '../core/known-option.ts'
+import { isNamedExpectation } from '../core/known-option.ts'
 import { refuseUnknownKeys } from '../core/option-rows.ts'
 import { expectationOf } from '../core/option-values.ts'
 import { withProject } from '../execute/guarantees/own-project.ts'
@@ -47,7 +47,7 @@ export function guarantee(name: string, options: GuaranteeTest, ...further: neve
         const available = await allOnAvailableVersion(prepared, observer)
         for await (const { attempts } of runForms(
           available,
-          { repeat, out, stopOnViolation, findsHidden: namesAnomaly(expected) },
+          { repeat, out, stopOnViolation, findsHidden: isNamedExpectation(expected) },
           { ...observer, testName: name },
         ))
           forms.push(attempts)

@@ -17,7 +17,7 @@ import {
 } from '../../../reports/write.ts'
 import { entryPoint } from '../../core/entry-points.ts'
 import { invariant } from '../../core/errors.ts'
-import { namesAnomaly } from '../../core/known-option.ts'
+import { isNamedExpectation } from '../../core/known-option.ts'
 import { readOption } from '../../core/option-rows.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
@@ -79,7 +79,7 @@ export async function guarantees(words: readonly string[], given: GuaranteesOpti
       stopOnViolation,
       onLeftOut,
       onUntested,
-      findsHidden: namesAnomaly(expected),
+      findsHidden: isNamedExpectation(expected),
     }
     for await (const form of runForms(prepared, options, terminal)) {
       forms.push(form)

@@ -49,16 +49,22 @@ export function unexpectedIn(
   { kinds = [], hidden = [], known }: Beside = {},
 ): readonly string[] {
   const broken = [...records.flatMap(brokenIn), ...hidden]
-  if (verdict !== 'invalid') return broken.map(({ name }) => name)
-  if (anomaly === undefined) return []
+  if (anomaly === undefined) return verdict === 'invalid' ? [] : broken.map(({ name }) => name)
+  const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...kinds], known)
+  if (verdict !== 'invalid')
+    return [...broken.map(({ name }) => name), ...deaths.filter((name) => !isPartOfDeath(anomaly, name))]
   // `kinds` may have anomalies that `broken` lacks: those of runs without a record, and losses that appear only in the totals.
   const facts = records.flatMap((record) => record.facts ?? [])
   const others = kinds
     .filter((name) => ANOMALY_NAMES.includes(name) || !(Object.hasOwn(REASONS, name) || isDeathName(name)))
     .filter((name) => !broken.some((each) => each.group === name || namesOf(each).includes(name)))
     .map((name) => facts.find((fact) => fact.name === name) ?? { name })
-  const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...kinds], known)
   return [...unexpectedBeside(anomaly, [...broken, ...others]), ...deaths]
+}
+
+/** One death may show both as a crash in the log and as an exit, so whoever expects one of them accepts the other. */
+function isPartOfDeath(expected: string, death: string): boolean {
+  return isDeathName(expected) && (standsFor(expected, death) || [expected, death].includes('unexpected-exit'))
 }
 
 /** Returns the names of a run's crashes and exits that no fault explains. */
@@ -97,7 +103,9 @@ export function comparisonText(
   const found = `the verdict is ${verdict}${isListed ? ` (${names.join(', ')})` : ''}`
   const isBeside = !isMet && expected.anomaly !== undefined && isExpected(expected, verdict, kinds)
   const ofDeaths = kinds.some(isDeathName) ? ' A crash or an exit passes only if `known` lists it.' : ''
-  const rule = isBeside ? ` An expected anomaly excuses no worse one, and no damage of another kind.${ofDeaths}` : ''
+  const ofDamage =
+    verdict === 'invalid' ? ' An expected anomaly excuses no worse one, and no damage of another kind.' : ''
+  const rule = isBeside ? ofDamage + ofDeaths : ''
   return `Expected ${expectedText(expected)}, ${isMet ? 'and' : 'but'} ${found}.${rule}`
 }
 

@@ -12,6 +12,22 @@ const refuted = (name, symptom) => ({ name, symptom, kind: 'held', status: 'refu
 const REACHED = { name: 'leader-killed', kind: 'reached', status: 'proved' }
 const RENAMED_TWICE = namingOf(namingOf({ name: 'nonlinearizable' }, 'stale-read'), 'lost-write')
 
+describe('an expected finding', () => {
+  const [CRASH, OTHER_CRASH] = ['crash-wal-00000a', 'crash-log-00000b']
+
+  it.each([
+    ['needed-restart', ['needed-restart', CRASH], {}, false],
+    ['needed-restart', ['needed-restart', 'unexpected-exit'], {}, false],
+    ['needed-restart', ['needed-restart', CRASH], { [CRASH]: 'why' }, true],
+    [CRASH, [CRASH, OTHER_CRASH], {}, false],
+    [CRASH, [CRASH, 'unexpected-exit'], {}, true],
+    ['crash', [CRASH, OTHER_CRASH], {}, true],
+    ['unexpected-exit', [CRASH, 'unexpected-exit'], {}, true],
+  ])('%s is compared with %j, beside the known %j, and is met: %s', (code, kinds, known, isMet) => {
+    expect(meetsExpectation(expectationOf(`unknown:${code}`), 'unknown', [], { kinds, known })).toBe(isMet)
+  })
+})
+
 describe('an expected anomaly', () => {
   it.each([
     ['stale-read', ['stale-read', 'lost-write']],
