@@ -3,12 +3,9 @@
  * that no operation wrote", for run records and reports.
  */
 import type { Checker, DeclaredAnomaly } from '../harness/contracts/checker.ts'
-import { UNREADABLE } from '../harness/core/unreadable.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 import { BUILT_IN_CHECKERS } from './index.ts'
 import { MONITOR_MEANINGS } from './raft/monitor/declared.ts'
-
-const QUOTES_UNREADABLE = new RegExp(`\\b${UNREADABLE}\\b`)
 
 /**
  * Copies the headline and the explanation that the checker declares for each anomaly into the result. The explanation
@@ -17,7 +14,7 @@ const QUOTES_UNREADABLE = new RegExp(`\\b${UNREADABLE}\\b`)
  */
 export function withMeanings(checker: Checker, result: CheckResult): CheckResult {
   const isBuiltIn = BUILT_IN_CHECKERS.some(({ name }) => name === checker.name)
-  const anomalies = result.anomalies.map(withUnreadable).map((anomaly) => {
+  const anomalies = result.anomalies.map((anomaly) => {
     const declared = declaredBy(checker, anomaly.name)
     if (declared === undefined) return anomaly
     const { meaning, headline, damage } = declared
@@ -29,14 +26,6 @@ export function withMeanings(checker: Checker, result: CheckResult): CheckResult
     }
   })
   return { ...result, anomalies }
-}
-
-/** The system has not returned that number, so a sentence that quotes it must say what it stands for. */
-function withUnreadable(anomaly: Anomaly): Anomaly {
-  const note = `. ${UNREADABLE} stands for bytes that no client can have written`
-  const { sentence } = anomaly
-  const isDue = QUOTES_UNREADABLE.test(sentence) && !sentence.includes(note)
-  return isDue ? { ...anomaly, sentence: sentence.replace(/\.?$/, (stop) => note + stop) } : anomaly
 }
 
 /**

@@ -25,6 +25,7 @@ import { withOldConnections } from './judge/old-connections.ts'
 import { factsOfRun, runFacts } from './judge/run-facts.ts'
 import { type SeenStandstills, standstillResults } from './judge/standstills.ts'
 import { faultSummaries } from './judge/summary.ts'
+import { withUnreadableNote } from './judge/unreadable-note.ts'
 import { untestedSettings } from './judge/untested-settings.ts'
 import type { ServerFindings } from './servers/server-findings.ts'
 import type { Subject } from './subject.ts'
@@ -64,7 +65,7 @@ export function judgeHistory(
   seen: Seen,
   check: (facts: RunFacts) => readonly CheckResult[],
 ): Findings {
-  const checked = check(factsFor(subject, seen))
+  const checked = withUnreadableNote(check(factsFor(subject, seen)), history)
   const { results, fields } =
     'record' in seen
       ? { results: [...checked, ...seenByTheRun(checked, history, seen.record, seen.isSelection)], fields: {} }

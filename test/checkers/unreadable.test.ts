@@ -1,6 +1,7 @@
 /** In these runs a store returns corrupt bytes for a while, which its client reports as the shipped ones do. */
 import { expect, it } from 'vitest'
 import { UNREADABLE } from '../../harness/core/unreadable.ts'
+import { source } from '../../harness/generator/source.ts'
 import { MODELS } from '../support/sick-store/models.ts'
 import { inSimulator } from '../support/sick-store/runs.ts'
 
@@ -30,4 +31,12 @@ it.each([
   const { sentence } = record.results.flatMap((result) => result.anomalies).find((each) => each.name === name)
   expect([verdict, sentence]).toEqual(['invalid', expect.stringContaining('stands for bytes that no client can have')])
   expect([...anomalies, ...codes].filter((each) => /^duplicate|checker-failed|recheck/.test(each))).toEqual([])
+})
+
+it("a user's workload may write that number itself, and then no sentence explains it", () => {
+  const draw = (state) => ({ request: { f: 'add', key: 'k0', value: UNREADABLE + state }, state: state + 1 })
+  const changes = { name: 'own', generator: ({ random }) => source({ random, state: 0, draw }) }
+  const answer = ({ f, data, key }) => f === 'read' && { value: data.list(key).slice(1) }
+  const results = JSON.stringify(inSimulator('plain-set', { answer }, { changes }).record.results)
+  expect([results.includes(` ${UNREADABLE} `), results.includes('stands for')]).toEqual([true, false])
 })
