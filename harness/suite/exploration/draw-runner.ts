@@ -59,7 +59,7 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
     // A finding stays the same when the version changes, so a baseline knows an exploration by its cluster alone.
     identity: identityOf({ explores: system.name, compose: scenario.attached?.compose, image: scenario.image }),
     leastMs: hasOwnTime ? scenario.timeMs : SHORTEST_TEST_MS,
-    length: { timeMs: hasOwnTime ? scenario.timeMs : LONGEST_TEST_MS },
+    length: { ...scenario, timeMs: hasOwnTime ? scenario.timeMs : LONGEST_TEST_MS },
     runsAlone: scenario.maxOutageMs !== undefined,
     ...(scenario.configuration && { configured: scenario.settings }),
     imagesKey: `exploration ${++explorations}`,
