@@ -1,7 +1,13 @@
 /** Without real-time order, a commit that the final reads lack may only be late. This tells such silence from the proof of a loss. */
 import type { RunFacts } from '../../harness/contracts/checker.ts'
 import type { CommitLedger, LedgerTxn } from '../../harness/core/commits/ledger.ts'
-import { hasCommitOrder, isCommitted, showsAll, type TxnWrite } from '../../harness/core/commits/missing-writes.ts'
+import {
+  hasCommitOrder,
+  isCommitted,
+  showsAll,
+  someAddUpTo,
+  type TxnWrite,
+} from '../../harness/core/commits/missing-writes.ts'
 import { guaranteeNamed, type Statement } from '../../harness/core/isolation.ts'
 
 /**
@@ -26,9 +32,17 @@ export function mayStillShow(
   return ({ start, end }) => !shown.has(start) && end > newest
 }
 
-/** A counter names no write, so it counts only if it has all that had begun. */
 function writesShownBy(value: Statement[2], begun: readonly TxnWrite[]): readonly TxnWrite[] {
-  if (begun[0]?.f === 'inc') return value !== 0 && showsAll(begun, value, () => false) ? begun.filter(isCommitted) : []
+  if (begun[0]?.f === 'inc') return provesAllIncrements(value, begun) ? begun.filter(isCommitted) : []
   const values = new Set([value].flat())
   return begun.filter((write) => values.has(write.value))
+}
+
+/**
+ * A counter does not name its increments, so only their full sum shows them. Even that proves nothing if some of them cancel each other
+ * out, because a stale counter may then have the same value.
+ */
+function provesAllIncrements(value: Statement[2], begun: readonly TxnWrite[]): boolean {
+  const possible = begun.filter(({ outcome }) => outcome !== 'fail')
+  return value !== 0 && showsAll(begun, value, () => false) && !someAddUpTo(possible, 0)
 }

@@ -102,6 +102,8 @@ describe('durable-commits', () => {
     ['w 1; w 2; r 2; final; r 1', 'read-committed', 'lost-write'],
     ['inc 3; r 3; inc 5; final; r 3', 'read-committed', 'delivery-pending'],
     ['inc 3; inc 5; r 8; final; r 3', 'read-committed', 'lost-write'],
+    ['inc 3; inc 5; inc -5; r 3; final; r 8', 'read-committed', 'delivery-pending'],
+    ['inc 3; inc 5; inc -4; r 4; final; r 8', 'read-committed', 'lost-write'],
   ])('takes no silence for a loss without a bound: "%s" at %s gives %s', (text, isolation, found) => {
     expect(judged(historyOf(text), { isolation, silenceMs: Infinity }).found).toBe(found)
   })

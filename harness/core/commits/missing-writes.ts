@@ -86,7 +86,7 @@ function dueIncrements(writes: readonly TxnWrite[], mayErase: MayErase): readonl
 }
 
 /** Decides whether one or more of the increments have this sum. Bit `zero + n` of `sums` says that some of them add up to n. */
-function someAddUpTo(increments: readonly TxnWrite[], sum: number): boolean {
+export function someAddUpTo(increments: readonly TxnWrite[], sum: number): boolean {
   const zero = -total(increments.filter(({ value }) => value < 0))
   let sums = 0n
   for (const { value } of increments) sums |= (sums | (1n << BigInt(zero))) << BigInt(value)
