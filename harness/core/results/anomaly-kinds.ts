@@ -26,7 +26,7 @@ const KINDS = [
   { headline: 'An accepted input was lost', names: ['lost-input'] },
   { headline: 'An effect that had been seen vanished', names: ['vanished-effect'] },
   { headline: 'A deleted key came back', names: ['deleted-key-returned'] },
-  { headline: 'An object is gone although no client deleted it', names: ['lost-object'] },
+  { headline: 'An object or a part of its contents was lost', names: ['lost-object'] },
   { headline: 'A deleted object still exists', names: ['deleted-object-returned'] },
   { headline: 'An object has outlived its owner', names: ['abandoned-object'] },
   { headline: 'A recreated object has contents of its former life', names: ['former-contents'] },
