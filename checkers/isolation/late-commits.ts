@@ -1,4 +1,4 @@
-/** Without real-time order, a commit that the final reads lack may only be late. This tells such silence from the proof of a loss. */
+/** Without real-time order, a commit that the final reads lack may only be late. This file finds the commits that cannot be. */
 import type { RunFacts } from '../../harness/contracts/checker.ts'
 import type { CommitLedger, LedgerTxn } from '../../harness/core/commits/ledger.ts'
 import {
@@ -11,8 +11,8 @@ import {
 import { guaranteeNamed, type Statement } from '../../harness/core/isolation.ts'
 
 /**
- * Returns a test of whether a commit may still show. It may not if a read has shown it before. Where all commits have one order, a read
- * also vouches for every commit that had ended before one that it shows began.
+ * Returns a test of whether a missing commit may only be late. It is not late if an earlier read has shown it. If the level puts all
+ * commits in one order, it is not late either if a read has shown a commit that began after it had ended.
  */
 export function mayStillShow(
   transactions: readonly LedgerTxn[],

@@ -56,8 +56,8 @@ function firstDescent(
 }
 
 /**
- * Finds a log that has gone back without giving a known position a second value, as one with gaps between its positions does. That is no
- * proof of a loss, because Paxos may fill a gap later.
+ * Finds a commit whose position is below that of an earlier one. If positions have gaps, a log can lose commits in this way without
+ * giving any position a second value. It is only a doubt, because Paxos may rightly fill a gap later.
  */
 export function positionWentBack(commits: readonly OkAnswer<Commit>[]): Doubt | undefined {
   const placed = commits.filter(({ value }) => value.position !== undefined)

@@ -172,7 +172,7 @@ export class ClosingPhase {
       return
     }
     this.#stage = 'serving'
-    // The start of new clients would have counted against the system in a final phase that times the recovery, so they begin only now.
+    // With `comesLast`, the final phase has timed the recovery. Starting new clients would have added to that time, so they start only now.
     const { closing } = this.#subject.workload
     if (closing?.comesLast && !closing.keepsClients) this.#parts.renewClients?.()
     const recoveryNs = this.#parts.isNotReady() ? 0 : this.recoveryNs

@@ -61,8 +61,8 @@ export class OldKeys {
   }
 
   /**
-   * Sends a write that must be refused by design to each of the `acknowledged` keys. A client may report it as a failure on any other key,
-   * and on all keys unless it has reported such a refusal as an answer.
+   * Sends each of the `acknowledged` keys a write whose condition is false. On a key that does not exist, a client may rightly report
+   * that as a failure. Some clients report every refusal so, and therefore nothing is sent unless one has been reported as `ok`.
    */
   *askForRefusals(limits: Required<OldKeyLimits>, acknowledged: ReadonlySet<string>): Stages {
     if (!this.#refusedFunctions.has(this.#writes.functionOf(limits.writeTo))) return

@@ -200,7 +200,7 @@ export class ServerWatch {
   /** Returns true if something that the node needs was away near the end of this life. */
   #lackedSomething(life: SeenLife): boolean {
     const needs = needsOf(this.#subject, [...this.#servers.keys()], life.node, life.isInside === true)
-    // While the cluster starts, everything is away. That a service is not needed may be only a guess.
+    // While the cluster starts, any other service or job may be missing. Even an unneeded one counts, because ordeal may only have guessed that.
     if (life.isAtStart)
       return (
         needs.needed.length > 0 || life.mayAwaitJob === true || this.#subject.scenario.roles?.some(isUnneeded) === true
