@@ -1,10 +1,11 @@
 /** Describes the ways in which a system failed to work at the end of a run, with their log lines, their faults and a remedy. */
 
 import { isCrashName } from '../harness/core/crash.ts'
-import { type Doubt, type DoubtCode, remedyOf } from '../harness/core/doubts/doubt.ts'
+import { type Doubt, type DoubtCode, nameOfDoubt, remedyOf } from '../harness/core/doubts/doubt.ts'
 import type { LogQuote } from '../harness/core/results/log-quote.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { type DoubtedRun, findingsIn, leadFinding, otherReasons, remediesFor } from './doubt-sentences.ts'
+import { asSentence } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 import { quoteOfAnomaly, quoteRows } from './quote-sentences.ts'
 import { logExcerpt } from './server-log.ts'
@@ -40,9 +41,16 @@ export function findingGroups(record: Quoting, headline?: Doubt): readonly Findi
       logs: same.flatMap(({ log }) => (log?.lines.length && quote === undefined ? log : [])),
       quote,
       why: headline?.code === code && 'faults' in record ? whyOfDoubt(record, headline) : '',
-      remedy: [...new Set(same.map(remedyOf))].join(' '),
+      remedy: [...new Set(same.map((each) => nextStepFor(each, record)))].join(' '),
     }
   })
+}
+
+/** A user who has listed a finding as known needs their own reason for that, and no advice on how to list it. */
+function nextStepFor(finding: Doubt, record: Quoting): string | undefined {
+  const name = nameOfDoubt(finding)
+  const reason = 'faults' in record ? record.scenario.known?.[name] : undefined
+  return reason === undefined ? remedyOf(finding) : asSentence(`You listed ${name} as known: ${reason}`)
 }
 
 /** Quotes the log lines of an anomaly, and then describes the findings, with at most `logLines` of each server that exited. */

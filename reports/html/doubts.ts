@@ -12,6 +12,7 @@ import { captionOf, introductionOf, quoteOfAnomaly } from '../quote-sentences.ts
 import { LOG_LINES, logExcerpt } from '../server-log.ts'
 import { clipped } from '../visible.ts'
 import { details } from './blocks.ts'
+import { withCode } from './crash-points.ts'
 import { crashBlocks } from './crashes.ts'
 import { type Content, html } from './markup.ts'
 
@@ -28,7 +29,7 @@ export function findingBlocks(
     logs.map(serverLog),
     quoteBlock(quote),
     why !== '' && html`<p class="lead"><b>Why:</b> ${clipped(why, LONGEST_ROW)}</p>`,
-    html`<p class="lead"><b>${remedyLabel}:</b> ${remedy}</p>`,
+    html`<p class="lead"><b>${remedyLabel}:</b> ${withCode(remedy)}</p>`,
   ])
 }
 

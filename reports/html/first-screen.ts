@@ -218,7 +218,7 @@ function plainHeadline(record: RunRecord): string {
 function meaning(record: RunRecord): string {
   if (record.verdict === 'invalid') return 'The system broke a guarantee.'
   if (leadFinding(record))
-    return 'The verdict is unknown: this run shows no violation of safety, but something stopped working.'
+    return 'The verdict is unknown: this run shows no violation of safety, but it found another problem.'
   if (hasOnlyFaults(record))
     return `Faults: ${clipped(faultsText(record, MOST_KINDS), 600) || 'none'}. No operations were recorded, so there is no verdict.`
   if (record.verdict === 'unknown' && isPlanInDoubt(record))

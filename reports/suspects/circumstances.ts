@@ -80,7 +80,8 @@ export function givenSettingsSentences({ scenario, declared }: RunRecord, said: 
   const defaults = scenario.configuration?.safety?.flatMap(({ name, isDefault }) => (isDefault ? name : [])) ?? []
   const settings = only(declared?.inForce?.applied ?? scenario.settings, (name) => !defaults.includes(name))
   const given = chosenSettings({ ...scenario, settings }, declared && { defaults: declared.defaults })
-  const unsaid = given.filter((each) => said.every((text) => !text.includes(each)) && !each.startsWith('bug='))
+  // A planted bug has sentences of its own, and the choice of a check cannot cause anything.
+  const unsaid = given.filter((each) => said.every((text) => !text.includes(each)) && !/^(bug|check)=/.test(each))
   if (unsaid.length === 0) return []
   const shown = unsaid.slice(0, MOST.settings).map((each) => clipped(each, 80))
   const more = unsaid.length > shown.length ? [`${unsaid.length - shown.length} more`] : []

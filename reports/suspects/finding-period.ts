@@ -2,6 +2,7 @@
 import { type Doubt, doubtsOf } from '../../harness/core/doubts/doubt.ts'
 import { HELD_NS } from '../../harness/core/outages/requests.ts'
 import { rivalClaims } from '../../harness/core/raft/terms.ts'
+import type { ExitRecord } from '../../harness/core/results/exits.ts'
 import type { CopyChange } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
@@ -44,7 +45,8 @@ export function periodOfDoubt(
 ): FindingPeriod {
   const { exits, crashes, service, durationNs } = record
   const exit = code === 'unexpected-exit' ? exits?.find(({ excuse }) => excuse === undefined) : undefined
-  const { timeNs, node = '' } = exit ?? crashes?.found.find((crash) => crash.name === name)?.first ?? {}
+  const crash = crashes?.found.find((each) => each.name === name)?.first
+  const { timeNs, node = '' } = exit === undefined ? (crash ?? {}) : { ...exit, timeNs: latestTimeOf(exit, record) }
   if (timeNs !== undefined) return { fromNs: timeNs, toNs: timeNs, nodes: [node] }
   const { period } = doubtsOf(record).find((doubt) => doubt.code === code) ?? {}
   if (period !== undefined) return period
@@ -58,6 +60,14 @@ export function periodOfDoubt(
   // A cluster that stopped for good before the first fault needed none. Otherwise any later fault may have kept it down.
   if (code === 'not-recovered' && isBeforeFaults(record, stop)) return stop
   return { fromNs: unended[0]?.fromNs ?? 0, toNs: durationNs }
+}
+
+/** A kill first checks whether its server still runs. An exit that it finds in this way came before the kill. */
+function latestTimeOf({ timeNs, isFoundLate }: ExitRecord, { faults }: RunRecord): number {
+  const finder = faults.find(
+    ({ phases: { planned = Infinity, applied = 0 } }) => planned <= timeNs && timeNs <= applied,
+  )
+  return isFoundLate && finder?.phases.planned !== undefined ? finder.phases.planned - 1 : timeNs
 }
 
 /** Returns true if the run has faults, but the finding had shown before the first one began. */

@@ -10,12 +10,12 @@ export function hints(record: RunRecord): readonly string[] {
   if (outcomeOf(record) === 'good') return []
   const found: string[] = []
   const { version, attached } = record.scenario
-  const inContainers =
+  const isReal =
     version !== undefined ||
     attached !== undefined ||
     (record.versions['image'] ?? record.versions['servers']) !== undefined
   // A run that was cut off before it wrote its record has no versions, so nothing says where it ran.
-  const isSimulated = !inContainers && Object.keys(record.versions).length > 0
+  const isSimulated = !isReal && Object.keys(record.versions).length > 0
   const isShort = record.results.some(({ checker }) => checker === LENGTH_CHECKER)
   if (record.verdict === 'invalid') {
     if (isSimulated && !isShort && record.interruptedNs === undefined) {
@@ -24,9 +24,9 @@ export function hints(record: RunRecord): readonly string[] {
         `The simulator repeats this run exactly: the replay shows the same witness${makesSure ? '. --confirm 1 verifies it' : ''}.`,
       )
     }
-    if (inContainers && record.confirmation?.reruns === undefined) {
+    if (isReal && record.confirmation?.reruns === undefined) {
       found.push(
-        'In containers a seed repeats the planned faults, not the exact timing, so a re-run may pass. --confirm 3 re-runs ' +
+        'On real nodes a seed repeats the planned faults, not the exact timing, so a re-run may pass. --confirm 3 re-runs ' +
           'three times, reports how often the anomaly occurs, and packs everything into one file.',
       )
     }

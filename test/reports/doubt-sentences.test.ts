@@ -70,6 +70,22 @@ describe.each(Object.entries(REPORTS))('the %s report', (name, report) => {
   })
 })
 
+it.each(['short', 'verbose', 'html'])('the %s report says how to accept an exit, until it is known', (name) => {
+  const results = [undecided('servers', because('unexpected-exit', 'n2 exited'))]
+  const [record, history] = judged(results)
+  expect(flat(REPORTS[name](record, history))).toContain('--known unexpected-exit=REASON')
+  const scenario = { ...record.scenario, known: { 'unexpected-exit': 'The vendor has a ticket' } }
+  const text = flat(REPORTS[name]({ ...record, scenario, expectationMet: true }, history))
+  expect(text).toContain('You listed unexpected-exit as known: The vendor has a ticket.')
+  expect(text).not.toContain('unexpected-exit=REASON')
+})
+
+it('the page sets the line to add as code, and does not claim that a server stopped after its crash', () => {
+  const page = REPORTS.html(...judged([undecided('servers', because('crash', 'n2 logged a crash', 'Add `--known`'))]))
+  expect(page).toContain('Add <code>--known</code>')
+  expect(page).not.toContain('stopped working')
+})
+
 it('a finding is the headline of an unknown run, but not of an invalid one', () => {
   const [record, history] = judged(SICK)
   for (const report of [REPORTS.short, REPORTS.verbose, REPORTS.vitest])

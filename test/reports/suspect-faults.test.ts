@@ -112,6 +112,16 @@ describe('the result of a system that did not recover', () => {
       'No cause is known, only what came before. n1 was paused from 10.000 s to 11.000 s.',
     )
   })
+
+  it('does not name the kill that found its server already dead', () => {
+    const exited = [{ ...stuck(VALID).results[0], doubts: [because('unexpected-exit', 'n1 exited before 20.1 s')] }]
+    const phases = { planned: 20e9, applied: 20.5e9, verified: 20.5e9, healed: 22e9 }
+    const record = stuck(recordOf(['kill', 20, { phases, firstStepNs: 20.05e9 }]), {
+      results: exited,
+      exits: [{ node: 'n1', timeNs: 20.1e9, isFoundLate: true }],
+    })
+    expect(/ why (.*?) next /.exec(terminal(record))[1]).toBe('This happened before the first fault.')
+  })
 })
 
 describe('the settings beside a finding', () => {
@@ -133,6 +143,12 @@ describe('the settings beside a finding', () => {
     expect(givenSettingsSentences(record, ['With fsync=off, …'])).toEqual([
       'The run was given server.election-timeout=6000.',
     ])
+  })
+
+  it('leave out the choice of a check, which changes nothing in the system', () => {
+    const scenario = { ...VALID.scenario, settings: { check: 'durability', fsync: 'off' } }
+    const record = { ...VALID, scenario, declared: undefined }
+    expect(givenSettingsSentences(record, [])).toEqual(['The run was given fsync=off.'])
   })
 
   it('leave out the assumed values, which only a pass must state', () => {

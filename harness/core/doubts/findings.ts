@@ -53,7 +53,8 @@ export const FINDINGS = {
   },
   'unexpected-exit': {
     meaning: 'A server exited, and no fault explains that.',
-    remedy: "Look for the cause in that server's log.",
+    remedy:
+      "Look for the cause in that server's log. To accept such exits, add `--known unexpected-exit=REASON`, or list that name under `known`.",
     isFinding: true,
   },
   crash: {

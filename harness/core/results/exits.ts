@@ -20,6 +20,8 @@ export type ExitRecord = {
   readonly excuse?: Excuse
   /** The time at which the server was started again, if it was. */
   readonly restartNs?: number
+  /** The server was found dead at `timeNs`, and may have exited long before. */
+  readonly isFoundLate?: true
 }
 
 /** A real server may still be shutting down when its disk or network works again, so a fault explains an exit for this much longer. */

@@ -57,10 +57,16 @@ export function serverFindings(
   ]
   return {
     results: doubts.length === 0 ? [] : [undecided(SERVERS, ...doubts)],
-    exits: all.flatMap(({ node, exitNs: timeNs, nextStartNs: restartNs, cause, isAtStart }) =>
+    exits: all.flatMap(({ node, exitNs: timeNs, nextStartNs: restartNs, cause, isAtStart, isFoundLate }) =>
       cause === 'kill' || (isAtStart && cause !== undefined)
         ? []
-        : { node, timeNs, ...(cause && { excuse: cause }), ...(restartNs !== undefined && { restartNs }) },
+        : {
+            node,
+            timeNs,
+            ...(cause && { excuse: cause }),
+            ...(restartNs !== undefined && { restartNs }),
+            ...(isFoundLate && { isFoundLate }),
+          },
     ),
     ...(logged?.crashes && { crashes: logged.crashes }),
     notChecked: [isWatching ? [] : UNWATCHED, caughtUp.notChecked ?? []].flat(),
