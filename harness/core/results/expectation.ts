@@ -52,7 +52,7 @@ export function unexpectedIn(
   if (anomaly === undefined) return verdict === 'invalid' ? [] : broken.map(({ name }) => name)
   const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...kinds], known)
   if (verdict !== 'invalid')
-    return [...broken.map(({ name }) => name), ...deaths.filter((name) => !isPartOfDeath(anomaly, name))]
+    return [...broken.map(({ name }) => name), ...deaths.filter((name) => !standsFor(anomaly, name))]
   // `kinds` may have anomalies that `broken` lacks: those of runs without a record, and losses that appear only in the totals.
   const facts = records.flatMap((record) => record.facts ?? [])
   const others = kinds
@@ -60,11 +60,6 @@ export function unexpectedIn(
     .filter((name) => !broken.some((each) => each.group === name || namesOf(each).includes(name)))
     .map((name) => facts.find((fact) => fact.name === name) ?? { name })
   return [...unexpectedBeside(anomaly, [...broken, ...others]), ...deaths]
-}
-
-/** One death may show both as a crash in the log and as an exit, so whoever expects one of them accepts the other. */
-function isPartOfDeath(expected: string, death: string): boolean {
-  return isDeathName(expected) && (standsFor(expected, death) || [expected, death].includes('unexpected-exit'))
 }
 
 /** Returns the names of a run's crashes and exits that no fault explains. */

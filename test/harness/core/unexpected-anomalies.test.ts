@@ -20,9 +20,10 @@ describe('an expected finding', () => {
     ['needed-restart', ['needed-restart', 'unexpected-exit'], {}, false],
     ['needed-restart', ['needed-restart', CRASH], { [CRASH]: 'why' }, true],
     [CRASH, [CRASH, OTHER_CRASH], {}, false],
-    [CRASH, [CRASH, 'unexpected-exit'], {}, true],
+    [CRASH, [CRASH, 'unexpected-exit'], {}, false],
     ['crash', [CRASH, OTHER_CRASH], {}, true],
-    ['unexpected-exit', [CRASH, 'unexpected-exit'], {}, true],
+    ['unexpected-exit', [CRASH, 'unexpected-exit'], {}, false],
+    ['unexpected-exit', [CRASH, 'unexpected-exit'], { [CRASH]: 'why' }, true],
   ])('%s is compared with %j, beside the known %j, and is met: %s', (code, kinds, known, isMet) => {
     expect(meetsExpectation(expectationOf(`unknown:${code}`), 'unknown', [], { kinds, known })).toBe(isMet)
   })
