@@ -7,6 +7,7 @@ import { assignmentsOf } from '../../harness/core/configuration.ts'
 import { RECOVERY_MS } from '../../harness/core/defaults.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { PUT, PUT_ATOMICALLY, READ_TABLE, TAKE_LEAD } from '../../harness/core/tables.ts'
+import { MAKE_OBJECT } from '../../harness/core/topology.ts'
 import { JRE } from '../java/runtime.ts'
 import { OBJECT_FUNCTIONS, refusalOfTopology } from '../topology.ts'
 import { isBefore } from '../version-order.ts'
@@ -153,6 +154,7 @@ function refuses(combination: Combination): Refusal | undefined {
     ofIdempotence(combination) ??
     refusalOfCompaction(combination) ??
     refusalOfTopology(combination) ??
+    ofObjects(combination) ??
     (nodes === undefined || isRunning ? undefined : replicationRefusal(settings, nodes, isCompose, version))
   )
 }
@@ -193,6 +195,14 @@ function ofProducer({ acks, idempotent, retries, client }: Combination['settings
       hint: 'Add --set retries=on, or choose another library with --set client.',
     }
   return undefined
+}
+
+function ofObjects({ functions, settings: { acks } }: Combination): Refusal | undefined {
+  if (!functions.includes(MAKE_OBJECT) || acks === 'all') return undefined
+  return {
+    message: `this workload always sends its records with acks=all, so it cannot test acks=${acks}`,
+    hint: 'Give --set acks=all, or choose the workload log.',
+  }
 }
 
 /** Java's ProducerConfig rejects these values for an idempotent producer, and the other libraries would not heed them. */

@@ -233,6 +233,12 @@ describe('the validation of Kafka settings', () => {
       ...(nodes === undefined ? {} : { nodes }),
     })
 
+  it('refuses acks=1 in a workload that would ignore it', () => {
+    const refusalWith = (acks) =>
+      kafka.refuses({ settings: resolveSettings(kafka.options, { acks }), functions: ['make-object'] })?.message
+    expect([refusalWith('1'), refusalWith('all')]).toEqual([expect.stringContaining('acks=1'), undefined])
+  })
+
   it.each<[Settings, number, RegExp]>([
     [{ client: 'kafkajs', idempotent: 'on' }, 3, /idempotent=on needs retries=on/],
     [{ idempotent: 'on', acks: '1' }, 3, /idempotent=on excludes acks=1/],
