@@ -65,7 +65,6 @@ export const fencedLock: Workload = {
   closing: {
     compares: { f: 'holder' },
     writeTo: (key, number) => ({ f: 'acquire', value: `owner-${number}`, key }),
-    refusedWriteTo: (key, number) => ({ f: 'release', value: [`owner-${number}`, number], key }),
     repeatsReads: true,
   },
   checkers: ['linearizability', 'stats'],

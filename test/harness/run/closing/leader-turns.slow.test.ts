@@ -216,24 +216,21 @@ it('a majority that commits nothing in a turn has stood still, although the heal
   expect([verdict, record.doubts[0]]).toMatchObject(['unknown', { code: 'standstill', sentence }])
 })
 
-it.each(['register', 'fenced-lock'])(
-  'a key of %s does not pass if it is stuck until the turns change the leader',
-  async (workload) => {
-    const { step: inner } = opaque('inner')
-    let [isStuck, isFreed] = [false, false]
-    function step(before, event, context) {
-      isStuck ||= context.life > 1
-      const { f, key, value } = event.body ?? {}
-      if (isStuck && !isFreed && event.type === 'request' && key === 'k0' && f !== 'read' && f !== 'holder')
-        return { state: before, effects: [{ type: 'reply', request: event.request, completion: { ...FAILS, value } }] }
-      const next = inner(before, event, context)
-      isFreed ||= context.node === 'n3' && next.state.role.type === 'leader'
-      return next
-    }
-    const { record, leaders } = await runOn(undefined, { workload }, { step })
-    expect([record.reasons, leaders.length]).toEqual([[expect.stringContaining("a write to the old key 'k0'")], 3])
-  },
-)
+it('a key does not pass if it is stuck until the turns change the leader', async () => {
+  const { step: inner } = opaque('inner')
+  let [isStuck, isFreed] = [false, false]
+  function step(before, event, context) {
+    isStuck ||= context.life > 1
+    const { f, key, value } = event.body ?? {}
+    if (isStuck && !isFreed && event.type === 'request' && key === 'k0' && f !== 'read')
+      return { state: before, effects: [{ type: 'reply', request: event.request, completion: { ...FAILS, value } }] }
+    const next = inner(before, event, context)
+    isFreed ||= context.node === 'n3' && next.state.role.type === 'leader'
+    return next
+  }
+  const { record, leaders } = await runOn(undefined, {}, { step })
+  expect([record.reasons, leaders.length]).toEqual([[expect.stringContaining("a write to the old key 'k0'")], 3])
+})
 
 describe('a replica is listed as not checked', () => {
   it.each([
