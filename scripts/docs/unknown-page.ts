@@ -30,7 +30,7 @@ export function unknownPage(): string {
 
 function section(title: string, reasons: Reasons): string {
   const rows = Object.entries(reasons).map(([name, { meaning, remedy }]) =>
-    [code(name), meaning, remedy].map((text) => text.replace(/--[a-z-]+/g, code)),
+    [code(name), meaning, remedy].map((text) => text.replace(/(?<!`)--[a-z-]+/g, code)),
   )
   return `## ${title}\n\n${markdownTable(['code', 'what happened', 'what to do'], rows)}`
 }
