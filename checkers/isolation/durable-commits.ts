@@ -154,8 +154,9 @@ function fatesOf(history: History, transactions: readonly LedgerTxn[], run: RunF
   const mayErase = lostUpdatesAt(run.isolation, (node) => late.has(node))
   let mayBeLate: ((write: TxnWrite) => boolean) | undefined
   return judged(mayErase).map((fate) => {
+    if (fate.state !== 'lost') return fate
     const lastRead = Math.max(...fate.lacking.map(({ start }) => start))
-    const waited = fate.state === 'lost' ? whyStillAwaited(history, lastRead, run) : undefined
+    const waited = whyStillAwaited(history, lastRead, run)
     if (waited === undefined) return fate
     mayBeLate ??= mayStillShow(own, ledger, run)
     return withoutLateCommits(fate, ledger.writes.get(fate.key) ?? [], { mayBeLate, mayErase, waited })

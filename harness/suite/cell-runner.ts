@@ -9,7 +9,7 @@ import type { System } from '../contracts/system.ts'
 import { assignmentsOf } from '../core/configuration.ts'
 import { DEFAULTS } from '../core/defaults.ts'
 import { invariant, UsageError } from '../core/errors.ts'
-import { checkKnown } from '../core/known-option.ts'
+import { checkKnown, isNamedExpectation } from '../core/known-option.ts'
 import { expectationOf, integer } from '../core/option-values.ts'
 import { quoted } from '../core/replay-command.ts'
 import { brokenIn, isExpected } from '../core/results/expectation.ts'
@@ -199,7 +199,7 @@ async function formsUntilInvalid(
     unjudged = directory
   }
   try {
-    const findsHidden = expected === undefined || expected.anomaly !== undefined
+    const findsHidden = expected === undefined || isNamedExpectation(expected)
     for await (const { attempts } of runForms(plans, { ...options, findsHidden }, { ...observer, onBegun })) {
       unjudged = undefined
       forms.push(attempts)
