@@ -33,7 +33,7 @@ export type WatchedEvent = {
   readonly isInside?: true
   /** An exit has this if it came while the cluster was starting, and a restart policy started the server again. */
   readonly isAtStart?: true
-  /** This is true if such an exit may have come for want of a one-off job, which is no node. */
+  /** This is true if the project has a one-off job, such as a migration. The server may have exited because that job had not finished. */
   readonly mayAwaitJob?: boolean
   /** An exit has this if the server was found dead although no kill had hit it. It may have exited long before. */
   readonly isFoundLate?: true

@@ -90,8 +90,8 @@ export type WorkloadClosing = {
    */
   readonly writeTo?: (key: string, number: number) => ClientRequest
   /**
-   * Returns a write to this key that the system must refuse by design, such as a compare-and-set that expects the unused `number`. It can
-   * repair no replica, so it asks whether an old key is stuck before the leaders' turns could free it.
+   * Returns a write to this key that the system must refuse by design, such as a compare-and-set that expects the unused `number`. Ordeal
+   * sends it to the old keys before the leaders' turns, which could free a stuck key. An ordinary write could repair a stale replica, and so hide it.
    */
   readonly refusedWriteTo?: (key: string, number: number) => ClientRequest
   /** If set, the final reads change nothing. New clients then repeat them, and with `writeTo` they are also repeated while each node leads. */

@@ -36,7 +36,7 @@ export type Table = {
   readonly rows: readonly TableRow[]
 }
 
-/** The key and the value may be UNREADABLE. */
+/** If a record's bytes are corrupt, its key or its value is the number UNREADABLE. */
 export type TableRow = readonly [key: number, value: number, offset: number]
 
 /** A replica that holds consumers at one offset for this long, after all transactions have ended, is stuck. */

@@ -31,7 +31,7 @@ export type CellRunner = {
   readonly leastMs: number
   /** True if other runs on the machine could change the verdict, by lengthening an outage or by delaying a script. */
   readonly runsAlone?: boolean
-  /** What decides how long the run may take, if the cell is an ordinary run. */
+  /** The timeout of a vitest test is computed from these options. Only a cell with an ordinary run has them. */
   readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd' | 'nodes' | 'nemeses' | 'settings'>
   /** If this entry of the suite runs a scripted scenario, the number of alternative scripts that it runs for that scenario. */
   readonly forms?: number

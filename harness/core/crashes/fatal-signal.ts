@@ -1,4 +1,4 @@
-/** Tells a death by a defect from the exit of a service that may have given up because something that it needs is away. */
+/** A service may exit on purpose while its database or a peer is down. This file recognises the deaths by a signal, which that does not explain. */
 
 /** An engine or a shell reports these signals as an exit code, which is their number on Linux plus 128. */
 const FATAL = /^(SIG(ILL|TRAP|ABRT|BUS|FPE|SEGV)|exit code 13[234569])$/

@@ -46,7 +46,7 @@ export const node: CrashReader = {
 
 /**
  * Finds the line above the stack on which the error begins. A class whose name does not end in Error or Exception is recognised only on the line
- * directly above, because it could not be told from the text of a longer message.
+ * directly above, because further up its name may be just a word of a longer message.
  */
 function headOf(lines: Lines): { readonly from: number; readonly said: RegExpExecArray | null } {
   const from = findLine(lines, new RegExp(`${ERROR.source}|^\\s+at `), -1, -LINES_BEFORE) ?? -1

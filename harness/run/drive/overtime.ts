@@ -1,6 +1,6 @@
 /**
  * Lets a run go on until each requested fault has come. Spare faults follow the drawn ones, each of them alone, and a spare is
- * injected only if its request is still open. A run that repeats a stored one also goes on for each fault that came in that run.
+ * injected only if its request is still open. A run that repeats a stored one also lasts until each stored fault has come.
  *
  *     drawn      ..[kill:leader]..[partition]..[kill:all]..[kill]..|
  *     executed   ..[kill:leader          ]........[partition       | ]....[kill:all]

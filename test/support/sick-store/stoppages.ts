@@ -6,7 +6,7 @@ import { tableOf } from './compacted-log.ts'
 const answers = (value, isMeant) => ({ answer: (call) => isMeant(call) && { value } })
 const stoppage = (what, behaviour, gives, options) => ({ what, behaviour, gives, options })
 const ignoresWrites = (gives, options) => [stoppage('writes no longer take effect', dropsWrites, gives, options)]
-/** Without a bound, these commits might only be late. */
+/** Ordeal calls a missing commit lost only after the time in `quiet`, so these cases state one. */
 const ignoresCommits = ignoresWrites('lost-write', { set: ['quiet=2s'] })
 
 /** `starves(isMeant)` returns the behaviour in which the calls that are meant get no message. */

@@ -12,7 +12,7 @@ export type CalledService = { readonly service: string; readonly port: number }
 
 /** `localhost` leads to these addresses. Podman leaves a wildcard empty. */
 const OF_LOCALHOST = ['', '0.0.0.0', '::', '127.0.0.1', '::1']
-/** The same addresses in the form of /proc/net/tcp and tcp6, including 127.0.0.1 mapped into IPv6. */
+/** Matches the addresses of `localhost` as /proc/net/tcp and tcp6 list them, including 127.0.0.1 mapped into IPv6. */
 const OF_LOCALHOST_IN_HEX = /^(0+|(0{16}FFFF0000)?0100007F|0{24}01000000)$/
 
 /** Throws UsageError COMPOSE_FILE if something on this machine listens on a port that a called service may advertise. */

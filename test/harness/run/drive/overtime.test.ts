@@ -87,7 +87,7 @@ describe('a real run', () => {
     expect(plan).toMatch(/^drawn: .*kill:all.*was: all/ms)
   })
 
-  it('goes on for each fault that came in the stored run that it repeats, but for no other', async () => {
+  it('lasts until each fault of the stored run has come, and waits for no other', async () => {
     const targets = ['one', 'one', 'one', 'one', 'one']
     const { lines, came } = await runWith('kill:one', targets, {
       options: { time: '2500ms' },
