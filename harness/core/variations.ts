@@ -16,6 +16,8 @@ export type Variations = {
   readonly thresholds?: ValueChoices | undefined
   /** Every seed sets each of these variables of a compose file. */
   readonly variables?: ValueChoices | undefined
+  /** Some draws keep a node away for this many seconds, since the others may drop what it lacks only by a fixed timer. */
+  readonly absenceSeconds?: number | undefined
   /** Maps a clause such as 'a node installed a snapshot' to the log line that proves it. The analysis lists those that never came. */
   readonly events?: { readonly [clause: string]: LogPattern } | undefined
 }
@@ -31,5 +33,6 @@ export const variationsSchema = v.strictObject({
   settings: choices,
   thresholds: choices,
   variables: choices,
+  absenceSeconds: v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(120))),
   events: v.optional(v.record(text, logPatternSchema)),
 })

@@ -17,6 +17,7 @@ import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem, RunChoices } from '../contracts/container-system.ts'
 import type { Settings } from '../contracts/options.ts'
 import { isLocal } from '../contracts/system.ts'
+import type { Workload } from '../contracts/workload.ts'
 import { PluginError } from '../core/errors.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
 import { TRANSACTION } from '../core/history/op.ts'
@@ -59,8 +60,7 @@ export async function beginClientCheck(
   onMessage?: (line: string) => void,
 ): Promise<{ finish(cluster: AsyncCluster): Promise<void> } | undefined> {
   const trial = trialOf(schema, `client-check-${basename(store.directory)}-${process.pid}`)
-  const isOfUser = system.ownImage !== undefined || (isLocal(system) && system.versions.length === 0)
-  if (!isOfUser || trial === undefined) return undefined
+  if (!hasUsersClient(system) || trial === undefined) return undefined
   const answers = await askWithoutServer(system, scenario, trial)
   // If a test write became visible late, a client that ignores keys would show it to the workload.
   const requests = checkers.includes(EVENTUALLY) ? [trial.read] : [trial.write, trial.read]
@@ -74,6 +74,32 @@ export async function beginClientCheck(
           : `client     doubtful: without any fault, ${doubt} (ordeal client-check tests the client alone)`,
       )
     },
+  }
+}
+
+export function hasUsersClient(system: ContainerSystem): boolean {
+  return system.ownImage !== undefined || (isLocal(system) && system.versions.length === 0)
+}
+
+/**
+ * Reads an absent key, writes it and reads it again, and resolves with the reason if the client cannot serve this workload. Each
+ * `number` has keys of its own, since a key that one workload has made a list is no counter.
+ */
+export async function whyNotServed(
+  cluster: Pick<AsyncCluster, 'open'>,
+  nodes: readonly string[],
+  { schema }: Workload,
+  number: number,
+): Promise<string | undefined> {
+  const trial = trialOf(schema, `trial-of-workload-${number}`, STATEMENT_KEY - number)
+  if (trial === undefined) return undefined
+  try {
+    await askInTurn(cluster, nodes, [trial.read], schema)
+    const { isRefused, doubt } = await askInTurn(cluster, nodes, [trial.write, trial.read], schema)
+    return isRefused && doubt
+  } catch (error) {
+    if (error instanceof PluginError) return error.message
+    throw error
   }
 }
 
@@ -95,10 +121,10 @@ function pairTrial(functions: readonly string[], key: string): Trial | undefined
   return pair && { write: { f: pair[0], key, value: VALUE }, read: { f: pair[1], key, value: null } }
 }
 
-function trialOf(schema: OpSchema, key: string): Trial | undefined {
+function trialOf(schema: OpSchema, key: string, statementKey = STATEMENT_KEY): Trial | undefined {
   const ofPair = pairTrial(Object.keys(schema), key)
   if (ofPair !== undefined) return ofPair
-  const transaction = (f: string, value: Json) => ({ f: TRANSACTION, value: [[f, STATEMENT_KEY, value]] })
+  const transaction = (f: string, value: Json) => ({ f: TRANSACTION, value: [[f, statementKey, value]] })
   const write = ['w', 'append', 'inc']
     .map((f) => transaction(f, VALUE))
     .find(({ f, value }) => schemaProblem(schema, f, 'invoke', value) === undefined)

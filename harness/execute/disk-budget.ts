@@ -65,15 +65,15 @@ export class DiskBudget {
     this.#cost = { ...USUAL_COST, ...run.workload.cost }
   }
 
+  /** Returns false if the run may need more memory than there is. */
+  fitsMemory(): boolean {
+    return this.#shortage(this.#needsAfter(this.#run.scenario.timeMs, heapUsed()), Infinity) === undefined
+  }
+
   /** Returns a warning if the run may not fit, and a note if it is merely large. */
   forecast(): readonly string[] {
     const { timeMs, rate } = this.#run.scenario
-    const needsAfter = (ms: number, heap: number) => {
-      const operations = (rate * ms) / 1000
-      const size = { timeMs: ms, operations, bytes: operations * this.#cost.bytesPerOperation }
-      const needs = this.#needs(size, heap + this.#simulatorFactor(operations) * size.bytes)
-      return { ...needs, disk: needs.disk + size.bytes }
-    }
+    const needsAfter = this.#needsAfter.bind(this)
     const free = freeBytes(this.#out)
     const heap = this.#shortage(needsAfter(timeMs, heapUsed()), free) === undefined ? heapUsed() : heapAlive()
     if (this.#run.system.runtime === 'sim' && this.#run.scenario.plans === undefined) this.#baseBytes = heap
@@ -140,6 +140,13 @@ export class DiskBudget {
       what: `the log of a node has almost reached its limit of ${formatBytes(logBytes)}`,
       remedy: `a larger ${LIMIT_OPTIONS.logBytes}`,
     }
+  }
+
+  #needsAfter(timeMs: number, heap: number): Needs {
+    const operations = (this.#run.scenario.rate * timeMs) / 1000
+    const size = { timeMs, operations, bytes: operations * this.#cost.bytesPerOperation }
+    const needs = this.#needs(size, heap + this.#simulatorFactor(operations) * size.bytes)
+    return { ...needs, disk: needs.disk + size.bytes }
   }
 
   #simulatorFactor(operations: number): number {

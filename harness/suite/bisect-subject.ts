@@ -96,7 +96,7 @@ function soughtFailure(run: CellRun, wanted: RunFinding | undefined, name: strin
   if (record === undefined) return verdict === 'unknown' && found.includes(name ?? '') ? failure : undefined
   // A crash that fails no run is common in the logs of some systems, so it counts only if it is asked for.
   if (wanted === undefined && name === undefined)
-    return findingsOfRun(record).some((each) => found.includes(each.name)) ? failure : undefined
+    return found.some((name) => findingNamed(record, name)) ? failure : undefined
   const finding = wanted ?? findingNamed(record, name ?? '')
   if (finding === undefined || !showsFinding(record, finding)) return undefined
   const crash = record.crashes?.found.find((each) => each.name === finding.name)

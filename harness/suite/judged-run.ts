@@ -21,7 +21,8 @@ import { formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { countingHeadline } from '../../reports/total-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../reports/visible.ts'
-import { type Doubt, doubtsOf, isFinding, nameOfDoubt } from '../core/doubts/doubt.ts'
+import { distinctFindings } from '../core/crashes/consequences.ts'
+import { type Doubt, nameOfDoubt } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
 import { ANY_LOSS, groupedAnomaly } from '../core/results/anomaly-groups.ts'
@@ -76,7 +77,7 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
   const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst)
-  const findings = records.flatMap(doubtsOf).filter(isFinding)
+  const findings = records.flatMap(distinctFindings)
   const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
   const figures = { ...given.figures, ...(headline && { headline }) }
   const forBaseline = { ...formerNamesOf(others), ...assertionsOf(records) }

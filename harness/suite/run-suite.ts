@@ -7,6 +7,7 @@ import { drawText } from '../../reports/suite/exploration/sentences.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
+import type { DrawRecord } from '../core/results/exploration.ts'
 import { type JudgedRun, outcomeOfRun, type Shard } from '../core/results/suite-result.ts'
 import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
@@ -92,7 +93,8 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     )
     const onInterim = (soFar: unknown): void => recorder.interim(interimEntry(turn, soFar, directory))
     const limited = { ...cellObserver, onInterim, signal: AbortSignal.any([signal, budget.timeUp]) }
-    const { attempt, ending } = await runTurn(turn, keeping, withPages, limited, images)
+    const { attempt: made, ending } = await runTurn(turn, keeping, withPages, limited, images)
+    const attempt = withUnfit(made, unfit.get(turn.cell))
     signal.throwIfAborted()
     recorder.ended(attempt)
     cells[turn.cell]?.exploration?.guide.note(attempt)
@@ -102,12 +104,9 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     if ('status' in attempt) countRun(seen, attempt)
     if (!onEntry) announce(label, attempt, seen, execution, observer)
   }
-  // The clock cannot stand still while other runs are under way, so several jobs get all images first. An exploration learns from
-  // that which seeds it must skip.
-  for (const cell of scheduler.cellsWithWork)
-    if (scheduler.jobs > 1 || cells[cell]?.exploration) await imagesOf(cell, observer).catch(() => {})
+  const unfit = await prepareCells(scheduler, execution, imagesOf, observer)
   try {
-    for (let turn = scheduler.next(spentMs); turn !== undefined || running.size > 0; ) {
+    for (let turn = scheduler.next(unfit.size > 0 ? budget.nowMs : spentMs); turn !== undefined || running.size > 0; ) {
       if (turn === undefined) await firstOf(running.values(), running.size < scheduler.jobs)
       else running.set(turn, take(turn))
       turn = budget.isSpent ? undefined : scheduler.next(budget.nowMs)
@@ -118,6 +117,31 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     await Promise.allSettled(running.values())
     throw error
   }
+}
+
+/**
+ * The clock cannot stand still while other runs are under way, so several jobs get all images first. An exploration learns from that,
+ * and from a trial, which seeds it must skip. Resolves with the workloads that each exploration leaves out.
+ */
+async function prepareCells(
+  scheduler: Scheduler,
+  { cells, directory, budgetMs }: Execution,
+  imagesOf: ReturnType<typeof imageGetter>,
+  observer: Observer,
+): Promise<ReadonlyMap<number, DrawRecord['unfit']>> {
+  const unfit = new Map<number, DrawRecord['unfit']>()
+  for (const cell of scheduler.cellsWithWork) {
+    const { exploration, seeds } = cells[cell] as ReadyCell
+    if (scheduler.jobs > 1 || exploration) await imagesOf(cell, observer).catch(() => {})
+    // Listed seeds are never skipped.
+    if (exploration && seeds === undefined && budgetMs !== undefined)
+      unfit.set(cell, await exploration.learn(directory, observer))
+  }
+  return unfit
+}
+
+function withUnfit(entry: JournalEntry, unfit: DrawRecord['unfit']): JournalEntry {
+  return 'status' in entry && entry.draw && unfit?.length ? { ...entry, draw: { ...entry.draw, unfit } } : entry
 }
 
 /** Prints the line of a finished turn, if it has one. `seen` already counts it. */

@@ -63,8 +63,8 @@ export type FollowUpOrder = {
 /** Steers an exploration by what its runs have found. Only the process that schedules the runs uses it. */
 export type Guide = {
   note(entry: JournalEntry): void
-  /** Returns true if the time is better spent on another seed. A seed never changes its test, so steering can only skip it. */
-  avoids(seed: number, leftMs: number): boolean
+  /** A seed never changes its test, so steering can only skip it. A `poor` one is taken only if no good one follows. */
+  rate(seed: number, leftMs: number, budgetMs: number): 'good' | 'poor' | 'impossible'
   /** Returns the follow-up that is due, if any. The caller must make it, and note its entry. */
   nextFollowUp(leftMs: number, budgetMs: number): FollowUpOrder | undefined
 }
@@ -72,6 +72,8 @@ export type Guide = {
 export type Exploring = {
   readonly scope: ExplorationScope
   readonly guide: Guide
+  /** Tries the workloads below `out`, and resolves with those that the guide will skip. It rejects only if it is aborted. */
+  learn(out: string, observer: Observer): Promise<ExplorationScope['untested']>
   /** Resolves with the run of the order, to which it has added the follow-up. */
   followUp(order: FollowUpOrder, context: CellContext): Promise<CellRun>
 }

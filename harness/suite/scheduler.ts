@@ -55,10 +55,12 @@ type Progress = ScheduledCell & {
   errorsInRow: number
   lastErrorMs: number
   notBeforeMs: number
+  /** An exploration had no draw that fits into the rest of the budget. The end of one of its runs may still bring a follow-up. */
+  isIdle?: boolean
 }
 
-/** After this many seeds in a row that an exploration would rather skip, it takes the next. */
-const AVOIDED_MAX = 20
+/** An exploration looks this far ahead for a good seed. */
+const CANDIDATES_MAX = 30
 /** An exploration that has worked before outlasts some minutes of errors, such as a restart of the engine. */
 export const EXPLORATION_ERRORS_MAX = 8
 const FIRST_PAUSE_MS = 1_000
@@ -145,13 +147,15 @@ export class Scheduler {
     const isLater = ({ waiting, runsAlone = false }: Progress) =>
       Number(waiting.length === 0 || (runsAlone && defersAlone))
     const [chosen] = this.#order
-      .filter((cell) => this.#hasWork(cell) && startOf(cell) + expectedMs(cell) < budgetMs)
+      .filter((cell) => this.#hasWork(cell) && !cell.isIdle && startOf(cell) + this.#neededMs(cell) < budgetMs)
       .sort((a, b) => startOf(a) - startOf(b) || isLater(a) - isLater(b) || usedMs(a) - usedMs(b))
     if (chosen === undefined) return undefined
     if (busy.some(({ runsAlone }) => runsAlone || chosen.runsAlone)) return undefined
+    const run = chosen.waiting.pop() ?? this.#choose(chosen, budgetMs - startOf(chosen))
+    chosen.isIdle = run === undefined
+    if (run === undefined) return this.next(nowMs)
     chosen.running += 1
     this.#turns += 1
-    const run = chosen.waiting.pop() ?? { ...this.#choose(chosen, budgetMs - startOf(chosen)), errors: 0 }
     return { ...run, cell: chosen.cell, startMs: startOf(chosen) }
   }
 
@@ -159,6 +163,7 @@ export class Scheduler {
   finish({ cell, seed, errors, startMs, followUp }: SuiteTurn, ending: TurnResult, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.running -= 1
+    progress.isIdle = false
     progress.spentMs += nowMs - startMs
     if (followUp !== undefined) return
     if (ending === 'verdict') {
@@ -184,13 +189,27 @@ export class Scheduler {
     return exploration !== undefined && seeds === undefined && this.#options.budgetMs !== undefined
   }
 
-  #choose(progress: Progress, leftMs: number): Pick<SuiteTurn, 'seed' | 'followUp'> {
+  /** The draws of an exploration differ too much for a mean. Its guide knows how long each will take. */
+  #neededMs(cell: Progress): number {
+    return this.#replacesSeeds(cell) && cell.verdicts > 0 ? 0 : expectedMs(cell)
+  }
+
+  #choose(progress: Progress, leftMs: number): Pick<SuiteTurn, 'seed' | 'errors' | 'followUp'> | undefined {
+    const { budgetMs = 0 } = this.#options
     const guide = progress.exploration?.guide
-    const followUp = guide?.nextFollowUp(leftMs, this.#options.budgetMs ?? 0)
-    if (followUp !== undefined) return { seed: followUp.run.seed, followUp }
-    let seed = this.#draw(progress)
-    for (let avoided = 0; avoided < AVOIDED_MAX && guide?.avoids(seed, leftMs); avoided++) seed = this.#draw(progress)
-    return { seed }
+    if (guide === undefined) return { seed: this.#draw(progress), errors: 0 }
+    const followUp = guide.nextFollowUp(leftMs, budgetMs)
+    if (followUp !== undefined) return { seed: followUp.run.seed, errors: 0, followUp }
+    // Until a draw has had a verdict, an impossible one is better than none, since its error says what is wrong.
+    const isDesperate = progress.verdicts + progress.running === 0
+    const rated: { seed: number; rating: string }[] = []
+    while (rated.length < CANDIDATES_MAX && rated.at(-1)?.rating !== 'good') {
+      const seed = this.#draw(progress)
+      rated.push({ seed, rating: guide.rate(seed, leftMs, budgetMs) })
+    }
+    const best = (wanted: string) => rated.find(({ rating }) => rating === wanted)
+    const { seed } = best('good') ?? best('poor') ?? (isDesperate ? rated[0] : undefined) ?? {}
+    return seed === undefined ? undefined : { seed, errors: 0 }
   }
 
   #draw(progress: Progress): number {

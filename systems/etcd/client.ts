@@ -17,6 +17,7 @@ import type { Json } from '../../harness/core/json.ts'
 import { UNREADABLE, writtenNumber } from '../../harness/core/unreadable.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { complete, revisionOf, safeInteger } from './answers.ts'
+import { ballastOf } from './ballast.ts'
 import { change, WATCHED_KEYS } from './changes.ts'
 import { Connection } from './connection.ts'
 import { invokeLease, LEASE_FUNCTIONS } from './leases.ts'
@@ -33,12 +34,14 @@ import { watchStream } from './watch-stream.ts'
 export type ReadMode = 'linearizable' | 'serializable'
 
 /** Opens a client for the etcd server at `target`, which is an address with a port. */
-export function openClient(target: string, reads: ReadMode, recipe: Recipe = 'lock'): AsyncClient {
+export function openClient(target: string, reads: ReadMode, recipe: Recipe = 'lock', hasBallast = false): AsyncClient {
   const connection = new Connection(target)
   const lock = new LockClient(connection, recipe)
+  const sendBallast = hasBallast ? ballastOf(connection) : undefined
 
   async function invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
     const { f, value } = request
+    sendBallast?.(deadlineMs)
     const call = CALLS.get(f)
     if (call !== undefined) return call(connection, request, deadlineMs)
     if (f === TRANSACTION) return transact(connection, request, reads === 'serializable', deadlineMs)

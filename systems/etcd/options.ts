@@ -70,4 +70,13 @@ export const options = {
     values: ['default', 'slow'],
     default: 'default',
   },
+  ballast: {
+    ...explained([
+      'on',
+      'each client also fills the log with 256 kB a second that change no key, so that new segments begin',
+    ]),
+    values: ['off', 'on'],
+    default: 'off',
+    omitsDefault: true,
+  },
 } as const satisfies OptionTable

@@ -87,6 +87,7 @@ export const etcd: ContainerSystem = {
     loadedClient(async () => {
       const { openClient } = await import('./client.ts')
       const reads = setting(settings, 'reads') === 'serializable' ? 'serializable' : 'linearizable'
-      return openClient(`${address}:${CLIENT_PORT}`, reads, settings['recipe'] === 'election' ? 'election' : 'lock')
+      const recipe = settings['recipe'] === 'election' ? 'election' : 'lock'
+      return openClient(`${address}:${CLIENT_PORT}`, reads, recipe, settings['ballast'] === 'on')
     }),
 }

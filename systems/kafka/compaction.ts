@@ -8,7 +8,7 @@ import type { Combination, PromiseRow, Refusal } from '../../harness/contracts/s
 import { formatDurationMs } from '../../harness/core/duration.ts'
 import { READ_TABLE } from '../../harness/core/tables.ts'
 import { inProject } from '../config-rules.ts'
-import { ABSENCES } from '../fault-groups.ts'
+import { ABSENCES, faultsOf } from '../fault-groups.ts'
 import { absentReplica, COMPACTION_DAMAGE } from './exposures.ts'
 import { keysOf } from './topic-settings.ts'
 
@@ -101,7 +101,8 @@ export function shortDeleteRetention(inForce: Settings): readonly PromiseRow[] {
     workload: COMPACTED_LOG,
     faults: [],
     promised: 'unspecified',
-    explains: { anomalies: COMPACTION_DAMAGE, after: { faults: ABSENCES, ms } },
+    // A bad link can stall TCP for as long as a cut does.
+    explains: { anomalies: COMPACTION_DAMAGE, after: { faults: [...ABSENCES, ...faultsOf('bad-links')], ms } },
     citation: `kafka.apache.org/documentation, "Topic Configs", ${RETENTION}: it bounds the time of a consumer's read, and names no replica`,
   }
   return [row]

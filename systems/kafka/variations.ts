@@ -26,6 +26,8 @@ export const explore: Variations = {
     'server.metadata.log.segment.ms': [5_000],
     'server.metadata.max.retention.ms': [5_000],
   },
+  // KafkaRaftClient cleans the log of the metadata once a minute, and no setting changes that.
+  absenceSeconds: 70,
   events: {
     'a partition rolled a segment': /Rolled new log segment/,
     'the cleaner compacted a log': /Log cleaner thread \d+ cleaned log/,

@@ -139,6 +139,7 @@ const OF_SERVERS: Configurable['aliases'] = [
   { setting: 'partition-handling', keys: ['server.cluster_partition_handling'] },
   { setting: 'net-ticktime', keys: ['server.net_ticktime'] },
   { setting: 'failure-detector', keys: [POLL_INTERVAL] },
+  { setting: 'wal-bytes', keys: ['server.quorum_queue.wal_max_size_bytes', 'server.raft.wal_max_size_bytes'] },
 ]
 
 export const configuration: Configurable = {

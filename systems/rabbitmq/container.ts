@@ -5,6 +5,7 @@
 import type { ClusterLayout, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { only, settingsOf } from '../../harness/core/configuration.ts'
+import { isBefore } from '../version-order.ts'
 import { featureFlags, hasKhepriAlone } from './metadata.ts'
 
 export const CLIENT_PORT = 5672
@@ -112,6 +113,13 @@ const RAFT_DEBUG = [
   ...['default', 'connection', 'channel', 'queue'].map((category) => `log.${category}.level = info`),
 ]
 
+/** From 4.3 on, rabbit_ra_systems.erl overwrites the old key with the default of a new one, which older releases refuse. */
+function walSize(bytes: string | undefined, version: string | undefined): readonly string[] {
+  return bytes === undefined
+    ? []
+    : [`${isBefore(version, '4.3') ? 'raft' : 'quorum_queue'}.wal_max_size_bytes = ${bytes}`]
+}
+
 /** Returns the contents of rabbitmq.conf. */
 function configuration({ nodes, settings, version }: ClusterLayout): string {
   const handling = setting(settings, 'partition-handling')
@@ -129,6 +137,7 @@ function configuration({ nodes, settings, version }: ClusterLayout): string {
       : [`cluster_partition_handling = ${handling === 'by-version' ? 'pause_minority' : handling}`]),
     `net_ticktime = ${setting(settings, 'net-ticktime')}`,
     `raft.adaptive_failure_detector.poll_interval = ${setting(settings, 'failure-detector')}000`,
+    ...walSize(settings['wal-bytes'], version),
     'loopback_users = none',
     'log.console = true',
     ...(settings['raft-log'] === 'debug' ? RAFT_DEBUG : ['log.console.level = info']),

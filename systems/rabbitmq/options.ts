@@ -65,6 +65,13 @@ export const options = {
     default: 'info',
     omitsDefault: true,
   },
+  'wal-bytes': {
+    summary:
+      'the size at which Ra flushes the write-ahead log of quorum queues to segments, under the key that the version reads',
+    values: ['default', '131072', '1048576'],
+    default: 'default',
+    omitsDefault: true,
+  },
   'delivery-limit': {
     ...explained(
       'how often a quorum queue delivers a message again before it drops it (x-delivery-limit)',

@@ -22,6 +22,8 @@ const PLACES: Settings = {
 type Answer = {
   readonly version: string
   readonly nodes: { readonly [node: string]: { readonly [key: string]: unknown } }
+  /** The keys of Ra whose values the quorum queues do not use. */
+  readonly overridden?: readonly string[]
   readonly queues: readonly (readonly [args: Settings, policy: Settings])[]
 }
 
@@ -40,12 +42,12 @@ export async function readBack({
   const { stdout, stderr } = await exec(first.name, evalCommand(question(places, isAttached ? ownQueue : '')))
   const json = /^\{".*/m.exec(stdout)?.[0]
   if (json === undefined) throw new Error(`rabbitmqctl eval failed: ${(stderr || stdout).trim().split('\n')[0]}`)
-  const { version, nodes, queues }: Answer = JSON.parse(json)
+  const { version, nodes, queues, overridden = [] }: Answer = JSON.parse(json)
   const queue = queues[0] ? underPolicy(...queues[0]) : {}
   const hasLimit = queue['x-queue-type'] === 'quorum' && !isBefore(version, '4.0')
   const ofQueue = inPart('queue', { ...(hasLimit && { 'x-delivery-limit': '20' }), ...queue })
   const hasKhepri = Object.values(nodes).some((values) => values['metadata_store'] === 'khepri')
-  const unused = hasKhepri ? [`server.${HANDLING}`] : []
+  const unused = [...(hasKhepri ? [`server.${HANDLING}`] : []), ...overridden.map((key) => `server.raft.${key}`)]
   const reports = Object.entries(nodes).map(([node, values]) => {
     const texts = Object.fromEntries(Object.entries(values).map(([key, value]) => [`server.${key}`, String(value)]))
     return [node, { ...only(texts, (name) => !unused.includes(name)), ...ofQueue }]
@@ -61,8 +63,10 @@ function question(places: Settings, prefix: string): string {
     Map = fun(undefined) -> #{}; (L) when is_list(L) -> maps:from_list(L); (M) -> M end,
     Own = lists:sort([{Name, Q} || Q <- rabbit_amqqueue:list(), amqqueue:is_durable(Q), {resource, _, _, Name} <- [amqqueue:get_name(Q)],
       string:prefix(Name, "${prefix}") =/= nomatch]),
+    Ra = Map(ra_system:fetch(quorum_queues)),
     io:format("~s~n", [rabbit_json:encode(#{
       version => list_to_binary(rabbit_misc:version()),
+      overridden => [K || {K, V} <- application:get_all_env(ra), is_integer(V), maps:get(K, Ra, V) =/= V],
       nodes => Map([{N, Env(N)} || N <- rabbit_nodes:list_running()]),
       queues => [[Map([{K, V} || {K, _, V} <- amqqueue:get_arguments(Q)]), Map(rabbit_policy:effective_definition(Q))] || {_, Q} <- Own]})]).`
 }

@@ -16,7 +16,7 @@ export const explore: Variations = {
   settings: { metadata: ['khepri', 'mnesia'], 'net-ticktime': [5], 'dead-letter': ['on'] },
   thresholds: {
     'raft-log': ['debug'],
-    'server.raft.wal_max_size_bytes': [131_072, 1_048_576],
+    'wal-bytes': [131_072, 1_048_576],
     'server.raft.segment_max_entries': [64, 512],
     'server.raft.snapshot_chunk_size': [4_096, 1_000_000],
     'queue.x-stream-max-segment-size-bytes': [20_000, 200_000],

@@ -29,12 +29,12 @@ export async function* runCases(cases, folder, commit) {
   }
 }
 
-/** Runs a case in a new temporary folder, which is kept only if the case misses its target. */
+/** Runs a case in a new temporary folder, which is kept only if the case misses its target or asks for that. */
 async function measure(name, run, commit) {
   const out = mkdtempSync(join(tmpdir(), `ordeal-${name}-`))
-  const { figures, met } = await outcomeOf(run, out)
-  if (met) rmSync(out, { recursive: true, force: true })
-  else console.error(`${name} missed; its files are in ${out}`)
+  const { figures, met, keepsFiles } = await outcomeOf(run, out)
+  if (met && !keepsFiles) rmSync(out, { recursive: true, force: true })
+  else console.error(`${name} ${met ? 'has findings' : 'missed'}; its files are in ${out}`)
   const date = new Date().toISOString().slice(0, 10)
   const machine = `${cpus().length} cores, ${Math.round(totalmem() / 2 ** 30)} GiB, node ${process.version}`
   return { case: name, met, ...figures, ordeal: ordealVersion(), commit, date, machine }

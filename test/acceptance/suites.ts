@@ -48,6 +48,7 @@ import { CASES as raftGuarantees } from './raft-guarantees/cases.ts'
 import { CASES as readme } from './readme.ts'
 import { CASES as registerRuns } from './register-runs.ts'
 import { CASES as reportPages } from './report-pages/cases.ts'
+import { CASES as searchSpeed } from './search-speed/cases.ts'
 import { CASES as sharedHost } from './shared-host/cases.ts'
 import { CASES as shop } from './shop.ts'
 import { CASES as shrink } from './shrink.ts'
@@ -102,6 +103,7 @@ export const SUITES = {
   readme,
   'register-runs': registerRuns,
   reports: reportPages,
+  'search-speed': searchSpeed,
   'shared-host': sharedHost,
   shop,
   simulator,

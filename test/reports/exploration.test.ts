@@ -92,11 +92,11 @@ describe('the analysis of an exploration', () => {
       lost-write: 1 of 4 draws; came again with 1 fault (kill leader at 2s) in 2
       of 3 tries
       It has the symptom of a known bug: a member skips a write (#1).
-      ordeal run out/a/run-1/shrunk/1
+      ordeal run out/a/run-1/shrunk/1 --repeat 5
   2   Seen: crash-panic-abcdef
       crash-panic-abcdef: 1 of 4 draws; did not come again in 4 tries
       Each seed that showed it also showed lost-write.
-      ordeal run out/a/run-1
+      ordeal run out/a/run-1 --repeat 5
   unspecified    Seen: stale-read (stale-read), in 1 of 4 draws. The promises do
                  not cover disk.
   no conclusion  1 of 4 draws (1 no-final-read)

@@ -26,6 +26,7 @@ const OWN_PROCESS = [
   'test/harness/fixture/apps.slow.test.ts',
   'test/harness/fixture/cluster.slow.test.ts',
   'test/harness/fixture/ready-limit.test.ts',
+  'test/harness/cli/init.test.ts',
   'test/harness/cli/servers.slow.test.ts',
   'test/harness/app/own-exits.slow.test.ts',
   'test/harness/app/points.slow.test.ts',

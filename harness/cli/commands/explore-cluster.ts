@@ -6,7 +6,7 @@ import { isLocal } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { dashed, rowsIn, type TypedOptions } from '../../core/option-rows.ts'
 import { integer, parseSettings, SEED_MAX } from '../../core/option-values.ts'
-import { firstOfCycle } from '../../scenario/exploration/draw-test.ts'
+import { firstOfCycle } from '../../scenario/exploration/turns.ts'
 import { interruptedIn } from '../../suite/interrupted.ts'
 import { RUNS_MAX } from '../../suite/seeds.ts'
 import { shardOf } from '../../suite/shard.ts'
@@ -19,6 +19,8 @@ export type ClusterExploreOptions = TypedOptions & Omit<SuiteOptions, 'retries'>
 
 const BUDGET = '1h'
 const JOBS_MAX = 8
+/** A cluster mostly waits for its timeouts. */
+const JOBS_PER_PROCESSOR = 2
 /** Reports name this where a suite has its file. */
 const COMMAND = 'ordeal explore'
 const OF_SIMULATOR = ['bug', 'standard', 'untilFailure', 'keep', 'expect']
@@ -49,7 +51,10 @@ export async function exploreCluster(typed: ClusterExploreOptions, elsewhere?: t
     printMessage(`exploring ${cell.exploration?.scope.subject} for ${budget}; Ctrl-C keeps what was found`)
   // Local processes and the user's own command may take a fixed port or file.
   const findsCapacity = typed.jobs === undefined && !isLocal(cell.system) && typed.before === undefined
-  const jobs = findsCapacity && { findsCapacity, jobs: String(Math.min(JOBS_MAX, availableParallelism())) }
+  const jobs = findsCapacity && {
+    findsCapacity,
+    jobs: String(Math.min(JOBS_MAX, JOBS_PER_PROCESSOR * availableParallelism())),
+  }
   return suite(COMMAND, { ...options, out, ...jobs })
 }
 

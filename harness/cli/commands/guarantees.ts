@@ -19,6 +19,7 @@ import { entryPoint } from '../../core/entry-points.ts'
 import { invariant } from '../../core/errors.ts'
 import { isNamedExpectation } from '../../core/known-option.ts'
 import { readOption } from '../../core/option-rows.ts'
+import type { ScriptRecord } from '../../core/results/script-record.ts'
 import type { Expectation } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { executeAttempt, type RealAttempt } from '../../execute/guarantees/container-attempts.ts'
@@ -225,7 +226,7 @@ export async function repeatAttempt(
   out: string,
   isJson: boolean,
   opens = false,
-): Promise<number> {
+): Promise<{ readonly exitCode: number; readonly record: ScriptRecord | undefined }> {
   const tries = await interruptible(
     (terminal) => repeatTry(prepared, out, terminal),
     () => removingAndKeptIn(out),
@@ -235,5 +236,6 @@ export async function repeatAttempt(
   if (isJson) print(`${JSON.stringify(form.shown?.record)}\n`)
   else printColoured(formText(form, coloursOn(process.stdout)))
   if (opens) openAttempt(form)
-  return form.results[0]?.isKnown ? EXIT.valid : EXIT[resultOf(form).verdict]
+  const exitCode = form.results[0]?.isKnown ? EXIT.valid : EXIT[resultOf(form).verdict]
+  return { exitCode, record: form.shown?.record }
 }

@@ -27,10 +27,12 @@ import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../term
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
 import { refuseMisplacedName, withSystemArguments } from './bare-names.ts'
 import { printDryRun } from './dry-run.ts'
+import { type AnyRecord, FindingTally, findingsStoredIn } from './repeated-findings.ts'
 
 export type RunCommandOptions = ScenarioOptions & { readonly out: string }
 
 type Output = { readonly json: boolean; readonly verbose: boolean; readonly open: boolean }
+type Ended = { readonly exitCode: number; readonly record: AnyRecord | undefined }
 
 /** Repeats these stored runs in turn, changed by the options, or else makes the run that the options describe. Resolves with the exit code. */
 export async function run(args: readonly string[], typed: RunCommandOptions): Promise<number> {
@@ -42,6 +44,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     verbose = false,
     open = false,
     confirm: _,
+    repeat: __,
     trustPlugins = false,
     dryRun = false,
     ...choices
@@ -74,15 +77,39 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     for (const task of tasks) await printDryRun(task, out, json)
     return EXIT.valid
   }
+  // The link `latest` will soon point to another run.
+  const sought = paths.map(findingsStoredIn)
   const exitCodes: number[] = []
-  for (const task of tasks) {
-    exitCodes.push(await executeAndPrint(task, out, reruns, { json, verbose, open }))
+  for (const [i, task] of tasks.entries()) {
+    const once = () => executeAndPrint(task, out, reruns, { json, verbose, open })
+    exitCodes.push(...(await repeated(once, readOption(options, 'repeat') ?? 1, sought[i] ?? [])))
     if (wasInterrupted()) return exitCodeAfter('SIGINT')
   }
   return worstExitCode(exitCodes)
 }
 
-async function executeAndPrint(task: Repetition, out: string, reruns: number, output: Output): Promise<number> {
+/** Resolves with the exit codes, and says how often each finding came. `sought` has those of the stored run. */
+async function repeated(
+  once: () => Promise<Ended>,
+  times: number,
+  sought: readonly string[],
+): Promise<readonly number[]> {
+  const tally = new FindingTally(sought)
+  const exitCodes: number[] = []
+  try {
+    while (exitCodes.length < times && !wasInterrupted()) {
+      if (times > 1) printMessage(`run ${exitCodes.length + 1} of ${times}`)
+      const { exitCode, record } = await once()
+      exitCodes.push(exitCode)
+      if (record !== undefined) tally.note(record)
+    }
+  } finally {
+    for (const line of tally.lines()) printMessage(line)
+  }
+  return exitCodes
+}
+
+async function executeAndPrint(task: Repetition, out: string, reruns: number, output: Output): Promise<Ended> {
   if (task.kind === 'attempt')
     return (await import('./guarantees.ts')).repeatAttempt(task.prepared, out, output.json, output.open)
   const first =
@@ -101,7 +128,7 @@ async function executeAndPrint(task: Repetition, out: string, reruns: number, ou
     printRun(confirmed, output, writeRunReports(confirmed, MESSAGES), await tryToBundle(confirmed.directory))
   } else printRun(first, output, reportPath)
   if (output.open && reportPath !== undefined) openPage(reportPath)
-  return exitCodeOf(first.record)
+  return { exitCode: exitCodeOf(first.record), record: first.record }
 }
 
 function notePlainWorkload(asked: string | undefined, chosen: string): void {

@@ -38,7 +38,7 @@ export function addNew(program: Command, ended: Ended): void {
         .choices(['kafka', 'rabbitmq', 'etcd'])
         .conflicts(['system', 'ci']),
     )
-    .action(async (options) => ended((await import('../commands/init.ts')).init(options)))
+    .action(async (options) => ended(await (await import('../commands/init.ts')).init(options)))
   program
     .command('new')
     .summary('write a working example of a plan or a plugin to start from')

@@ -32,6 +32,8 @@ const testSchema = v.object({
   faults: texts,
   settings: texts,
   upgradeTo: v.exactOptional(v.string()),
+  /** If present, the test is this form of `ordeal guarantees`, whose script chooses its own operations, faults and length. */
+  form: v.exactOptional(v.string()),
 })
 
 /** The smallest plan that showed a finding again. Its `folder` is relative to the original run's, and its `command` reads ./plan.yaml. */
@@ -52,6 +54,8 @@ const smallestSchema = v.object({
 const followUpSchema = v.object({
   tries: whole,
   smallest: v.exactOptional(smallestSchema),
+  /** How many of the tries showed the finding, if they repeated a form. A form has no plan to shrink. */
+  hits: v.exactOptional(whole),
   /** The error that kept the tries from being made. */
   error: v.exactOptional(v.string()),
 })
@@ -73,6 +77,8 @@ const occurrenceSchema = v.object({
   faultsBefore: whole,
   /** If present, the run broke no promise, and this sentence says why. */
   unspecified: v.exactOptional(v.string()),
+  /** The families of the faults that came before it, and that no promise covers. Its follow-up first tries without them. */
+  uncovered: v.exactOptional(texts),
   /** The crash is in code that ordeal calls only to observe or manage the cluster, so it fails nothing. */
   isOfObservation: v.exactOptional(v.literal(true)),
   /** The finding came after a power loss on disks that keep only what POSIX promises. */
@@ -93,6 +99,8 @@ export const drawSchema = v.object({
   command: v.string(),
   /** The fault families that a measurement confirmed. */
   inForce: texts,
+  /** The number of faults that a measurement confirmed. */
+  confirmed: v.exactOptional(whole),
   events: texts,
   /** The time for which the clients were at work. */
   clientSeconds: v.number(),
@@ -101,6 +109,8 @@ export const drawSchema = v.object({
   findings: v.pipe(v.array(occurrenceSchema), v.readonly()),
   /** The first thing that the run left undecided. Unless it has a finding that fails it, it then has no conclusion. */
   doubt: v.exactOptional(v.object({ code: v.string(), sentence: v.string() })),
+  /** The workloads that the draw's shard has left out, because they did not work in its first trial. */
+  unfit: v.exactOptional(scopeSchema.entries.untested),
   /** If present, this entry replaces the seed's earlier one, to which it adds the follow-up of the finding with this name. */
   followedUp: v.exactOptional(v.string()),
 })
@@ -153,11 +163,15 @@ export type ExplorationResult = ExplorationScope & {
   readonly findings: readonly ExplorationFinding[]
   readonly concluded: number
   readonly inconclusive: readonly OpenDraws[]
+  /** The number of faults that a measurement confirmed in the draws, without those of follow-ups. */
+  readonly confirmed?: number
   /** The number of draws that the budget stopped. */
   readonly stopped: number
   readonly seconds: { readonly search: number; readonly clients: number; readonly followUps: number }
   /** These count the runs that reached a conclusion. */
-  readonly tested: { readonly [what in 'workloads' | 'sizes' | 'faults' | 'settings' | 'events']: RunCounts }
+  readonly tested: { readonly [what in 'workloads' | 'sizes' | 'faults' | 'settings' | 'events']: RunCounts } & {
+    readonly forms?: RunCounts
+  }
 }
 
 /** Returns true if the finding fails an exploration, unless the user has listed it as known. */
@@ -173,9 +187,9 @@ export function isNamedBySymptom({ kind }: Occurrence): boolean {
   return kind !== 'crash'
 }
 
-/** Returns the workload as its system has declared it, such as 'log-transactions client=java'. */
-export function declaredWorkload({ workload, workloadSettings = [] }: DrawnTest): string {
-  return [workload, ...workloadSettings].join(' ')
+/** Returns the workload as its system has declared it, such as 'log-transactions client=java', or else the form. */
+export function declaredWorkload({ workload, workloadSettings = [], form }: DrawnTest): string {
+  return form ?? [workload, ...workloadSettings].join(' ')
 }
 
 /** Returns the name under which the user has listed the finding as known, if any. */

@@ -1,4 +1,5 @@
 /** Decides what `known` excuses, for suites, single runs, attempts and `cluster()` alike. */
+import { distinctFindings } from '../crashes/consequences.ts'
 import { doubtsOf, FINDING_CODES, isFinding, isFindingName, nameOfDoubt } from '../doubts/doubt.ts'
 import { unknownName } from '../nearest.ts'
 import type { Expectation } from '../scenario.ts'
@@ -15,7 +16,7 @@ export function hasOnlyKnown(
   isCutShort?: boolean,
 ): boolean {
   const broken = records.some(({ verdict }) => verdict === 'invalid') ? records.flatMap(brokenIn) : []
-  const findings = records.flatMap(doubtsOf).filter(isFinding)
+  const findings = records.flatMap(distinctFindings)
   const seen = [...broken, ...findings.map((each) => ({ name: nameOfDoubt(each) }))]
   const isDecided = whatIsUndecided(records, known, isCutShort).doubt === undefined
   return seen.length > 0 && seen.every((each) => isKnown(each, known)) && isDecided

@@ -267,7 +267,10 @@ export type RunCircumstances = Pick<RunRecord, (typeof CIRCUMSTANCES)[number]> &
 }
 
 /** Returns what the run's sweep tried, or undefined if its nemesis was no sweep. */
-export function sweepIn({ logPoints, filePoints }: RunRecord): LogPointsRecord | FilePointsRecord | undefined {
+export function sweepIn({
+  logPoints,
+  filePoints,
+}: Pick<RunRecord, 'logPoints' | 'filePoints'>): LogPointsRecord | FilePointsRecord | undefined {
   return logPoints ?? filePoints
 }
 

@@ -61,7 +61,7 @@ type Turn = { readonly open: OpenForm; readonly label: string; readonly earlier?
 /** A turn that has failed with an `error` has no tries. */
 type EndedTurn = { readonly turn: Turn; readonly tries: Tries; readonly wasBusy: boolean; readonly error?: unknown }
 
-function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined {
+export function traitsOf({ scenario, spec }: PreparedAttempt): ScenarioForm | undefined {
   return scenario.forms.find(({ name }) => name === spec.form)
 }
 

@@ -6,66 +6,52 @@ import { withCommonMoments } from '../../../nemesis/aimed/common-moments.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { power } from '../../../nemesis/families/power.ts'
 import { formatDurationMs } from '../../core/duration.ts'
-import { AIMED, AIMED_POWER } from '../../core/plan/aimed.ts'
-import {
-  FILE_POINTS,
-  FILE_POINTS_ERROR,
-  isFileSweep,
-  isSweep,
-  LOG_POINTS,
-  LOG_POINTS_POWER,
-} from '../../core/plan/sweeps.ts'
+import { AIMED_POWER } from '../../core/plan/aimed.ts'
+import { FILE_POINTS, FILE_POINTS_ERROR, isFileSweep, isSweep, LOG_POINTS_POWER } from '../../core/plan/sweeps.ts'
 import { Random } from '../../core/random.ts'
 import type { DrawnTest } from '../../core/results/exploration.ts'
 import type { ValueChoices } from '../../core/variations.ts'
 import { type Draft, withDrawn } from '../draft.ts'
 import { rateOfFileSweep } from '../lower-thresholds.ts'
 import { itemsOf } from '../nemesis-items.ts'
+import type { ResolvedScenario } from '../parts.ts'
 import type { ScenarioOptions } from '../scenario-options.ts'
 import { madeSafe, whyNotDrawn, withFamilies } from './draw-families.ts'
 import type { SearchSpace } from './search-space.ts'
+import type { RandomTurn } from './turns.ts'
 
 export type Drawn = {
   readonly test: DrawnTest
   /** The options of the run, with those of the user. */
   readonly options: ScenarioOptions
+  readonly run: ResolvedScenario
 }
 
-const RATES = [200, 500, 1_000]
+/** A higher rate finds little more, and takes the processors from further clusters. */
+const RATES = [100, 200, 200, 500]
+const USUAL_PACES: readonly ScenarioOptions[] = [
+  {},
+  { intensity: 'harsh' },
+  { intensity: 'harsh', beyondPromises: true },
+]
+/** A test with long faults has the time for this many, so that each of four families gets its turn. */
+const LONG_FAULTS = 5
 const WINDOWS = [1, 1, 1, 16]
 /** These lengths are multiples of the time that the system needs for a failover. */
-const LENGTHS = { run: [10, 15, 20], aimed: [20, 30], sweep: 60, longFault: [3, 5] }
-export const SHORTEST_TEST_MS = 30_000
+const LENGTHS = { storm: [10, 15], run: [10, 15, 20], aimed: [20, 30], sweep: 60, longFault: [3, 5] }
+export const SHORTEST_TEST_MS = 20_000
 export const LONGEST_TEST_MS = 300_000
 const SHORTEST_SWEEP_MS = 150_000
 
-/**
- * Consecutive seeds take these plans in turn, so that even a short search has each. The others draw families. The cycle has a prime
- * length, so that a shard, which takes every nth seed, passes through all of it. A turn takes the first plan that is possible.
- */
-const CYCLE = 11
-const PLANS: { readonly [turn: number]: readonly string[] } = {
-  0: [FILE_POINTS],
-  1: [AIMED_POWER, AIMED],
-  3: [LOG_POINTS_POWER, LOG_POINTS],
-  4: [FILE_POINTS_ERROR],
-  6: [AIMED],
-  9: [LOG_POINTS],
-}
-
 const NEEDING_DISKS = [FILE_POINTS, FILE_POINTS_ERROR, AIMED_POWER, LOG_POINTS_POWER]
 
-/** Rounds a random seed down to the start of a cycle, so that a search begins with the sweeps of files, if it may have them. */
-export function firstOfCycle(seed: number): number {
-  return seed - (seed % CYCLE)
-}
-
-export function drawTest(space: SearchSpace, seed: number): Drawn {
+export function drawTest(space: SearchSpace, seed: number, turn: RandomTurn): Drawn {
   const random = Random.stream(seed, 'exploration')
   const start = startOf(space, seed)
   const sized = withLoad(start, space, random.stream('load'))
   const configured = withSettings(sized, space, random.stream('settings'))
-  const draft = withFaults(configured, space, seed, random.stream('faults'))
+  const faulty = withFaults(configured, space, turn, random.stream('faults'))
+  const draft = faulty.with({ stopOnViolation: true }) ?? faulty
   const env = assignmentsDrawn(space.variations.variables, random.stream('variables')).filter(
     (each) => !space.fixed.options.env?.some((given) => given.startsWith(each.replace(/=.*/s, '='))),
   )
@@ -78,7 +64,7 @@ export function drawTest(space: SearchSpace, seed: number): Drawn {
   const settings = [...(draft.drawn.set ?? []), ...env]
   const workloadSettings = start.drawn.set ?? []
   const optional = { ...(workloadSettings.length > 0 && { workloadSettings }), ...(upgradeTo && { upgradeTo }) }
-  return { options, test: { workload, nodes, rate, timeMs, faults, settings, ...optional } }
+  return { options, run: draft.run, test: { workload, nodes, rate, timeMs, faults, settings, ...optional } }
 }
 
 /** An hour may have only a dozen runs, so consecutive seeds take the workloads in rounds. A new order in each round varies their plans. */
@@ -90,9 +76,7 @@ function startOf({ starts }: SearchSpace, seed: number): Draft {
 function withLoad(start: Draft, { sizes }: SearchSpace, random: Random): Draft {
   const { rate } = start.run.scenario
   // A workload with a low rate of its own does much in each operation.
-  const rates = [...RATES.filter((each) => each < rate), rate, 2 * rate].filter(
-    (each) => each <= Math.max(rate, ...RATES),
-  )
+  const rates = [...RATES.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...RATES))
   const inFlight = random.pick(WINDOWS)
   const changes: readonly ScenarioOptions[] = [
     sizes.length === 0 ? {} : { nodes: String(random.pick(sizes)) },
@@ -115,12 +99,12 @@ function assignmentsDrawn(choices: ValueChoices | undefined, random: Random): re
   return Object.entries(choices ?? {}).map(([name, values]) => `${name}=${random.pick(values)}`)
 }
 
-function withFaults(start: Draft, space: SearchSpace, seed: number, random: Random): Draft {
+function withFaults(start: Draft, space: SearchSpace, { plans = [], pace }: RandomTurn, random: Random): Draft {
   const { system, scenario } = start.run
   // A fault that must outlast a lease takes the time of several failovers.
   const faultMs = scenario.election?.faultMs ?? system.faultMs ?? 0
   const paceMs = Math.max(withCommonMoments(system.moments?.(scenario.settings), false).paceMs, faultMs / 2)
-  const time = lengthOf(random.pick(LENGTHS.run) * paceMs)
+  const time = lengthOf(random.pick(pace === 'storm' ? LENGTHS.storm : LENGTHS.run) * paceMs)
   const { nemesis } = space.fixed.options
   // The user's plan knows its own length, and a sweep ends by itself.
   if (nemesis !== undefined) return scenario.plans === undefined ? (start.with({ time }) ?? start) : start
@@ -129,12 +113,17 @@ function withFaults(start: Draft, space: SearchSpace, seed: number, random: Rand
   const aimedTime = lengthOf(random.stream('aimed').pick(LENGTHS.aimed) * paceMs)
   const rate = rateOfFileSweep(start.run.workload, space.variations)
   const ofFiles = { time: lengthOf(LONGEST_TEST_MS), rate: String(rate) }
-  for (const plan of PLANS[seed % CYCLE] ?? []) {
-    const pace = isFileSweep(plan) ? ofFiles : { time: isSweep(plan) ? sweepTime : aimedTime }
-    const planned = withPlan(start, { nemesis: plan, ...pace }, space)
+  for (const plan of plans) {
+    const length = isFileSweep(plan) ? ofFiles : { time: isSweep(plan) ? sweepTime : aimedTime }
+    const planned = withPlan(start, { nemesis: plan, ...length }, space)
     if (planned !== undefined) return planned
   }
-  return withPace(withFamilies(start.with({ time }) ?? start, space, random), paceMs, random)
+  const draft = withFamilies(start.with({ time }) ?? start, space, random)
+  const { intensity, faultTime } = draft.options
+  if (intensity !== undefined || faultTime !== undefined) return draft
+  // Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts.
+  const paces: Record<string, readonly ScenarioOptions[]> = { storm: [{ intensity: 'storm' }], long: [longFaults(paceMs, space)] }
+  return draft.with(random.pick(paces[pace ?? ''] ?? USUAL_PACES)) ?? draft
 }
 
 function withPlan(start: Draft, plan: ScenarioOptions, space: SearchSpace): Draft | undefined {
@@ -144,20 +133,9 @@ function withPlan(start: Draft, plan: ScenarioOptions, space: SearchSpace): Draf
   return whyNotDrawn(power, start, space) === undefined ? madeSafe(start, power, space)?.with(plan) : undefined
 }
 
-/** Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts. */
-function withPace(draft: Draft, paceMs: number, random: Random): Draft {
-  const { intensity, faultTime: given } = draft.options
-  if (intensity !== undefined || given !== undefined) return draft
-  const faultTime = LENGTHS.longFault.map((times) => formatDurationMs(times * paceMs)).join('..')
-  const longer = lengthOf(2 * draft.run.scenario.timeMs)
-  const paces: readonly ScenarioOptions[] = [
-    {},
-    {},
-    { intensity: 'harsh' },
-    { intensity: 'harsh', beyondPromises: true },
-    { faultTime, time: longer },
-  ]
-  return draft.with(random.pick(paces)) ?? draft
+function longFaults(paceMs: number, { variations: { absenceSeconds = 0 } }: SearchSpace): ScenarioOptions {
+  const lengthsMs = LENGTHS.longFault.map((times) => Math.max(times * paceMs, 1000 * absenceSeconds))
+  return { faultTime: lengthsMs.map(formatDurationMs).join('..'), time: lengthOf(LONG_FAULTS * Math.max(...lengthsMs)) }
 }
 
 function lengthOf(ms: number): string {

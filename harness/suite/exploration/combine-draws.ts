@@ -19,6 +19,7 @@ import {
 import type { KnownAnomalies, TimedRun } from '../../core/results/suite-result.ts'
 import { UNDRAWN } from '../../scenario/aimed-nemesis.ts'
 import type { JournalEntry } from '../journal.ts'
+import { type Judging, judgedDraw } from './judged-draw.ts'
 
 /** An entry, with the id of the journal that has it. The entries of a journal must be in their order. */
 export type EntryOfShard = JournalEntry & { readonly journal: { readonly id: string } }
@@ -45,15 +46,17 @@ export function combineDraws(
   known: KnownAnomalies,
   entries: readonly EntryOfShard[],
 ): CombinedDraws {
-  const { draws, unjudged, followUpSeconds } = drawsAmong(entries)
+  const { draws: stored, unjudged, followUpSeconds } = drawsAmong(entries)
+  const draws = withProvedExcuses(stored, { scope, known })
   const concluded = draws.map(({ run }) => run).filter(({ status }) => status !== 'unknown')
   const tally = (namesOf: (draw: DrawRecord) => readonly string[]) =>
     countsOf(concluded.flatMap(({ draw }) => namesOf(draw)))
   const exploration: ExplorationResult = {
-    ...scope,
+    ...withoutUnfit(scope, draws),
     findings: findingsOf(draws, scope, known),
     concluded: concluded.length,
     inconclusive: inconclusiveAmong(draws, unjudged),
+    confirmed: sum(draws.map(({ run }) => run.draw.confirmed ?? 0)),
     stopped: unjudged.filter((entry) => 'cutOff' in entry).length,
     seconds: {
       search: sum(entries.map(secondsOf)) - followUpSeconds,
@@ -61,7 +64,8 @@ export function combineDraws(
       followUps: followUpSeconds,
     },
     tested: {
-      workloads: tally(({ test }) => [test.workload]),
+      workloads: tally(({ test }) => (test.form === undefined ? [test.workload] : [])),
+      forms: tally(({ test }) => (test.form === undefined ? [] : [test.form])),
       sizes: tally(({ test }) => [String(test.nodes)]),
       // A plan such as `aimed` counts besides the families that it injected.
       faults: tally(({ test, inForce }) => [
@@ -98,6 +102,34 @@ function drawsAmong(entries: readonly EntryOfShard[]): SortedEntries {
   }
   for (const { run } of draws.values()) unjudged.delete(run.seed)
   return { draws: [...draws.values()], unjudged: [...unjudged.values()], followUpSeconds }
+}
+
+/** If the tries of one draw have shown that a crash needs some uncovered faults, that holds for each draw in which it followed them. */
+function withProvedExcuses(draws: readonly Draw[], judging: Judging): readonly Draw[] {
+  const crashes = draws.flatMap(({ run }) => run.draw.findings).filter(({ kind }) => kind === 'crash')
+  const excused = (finding: Occurrence): Occurrence => {
+    const proof = crashes.find(
+      ({ name, unspecified, uncovered }) =>
+        name === finding.name && unspecified && uncovered?.every((type) => finding.uncovered?.includes(type)),
+    )
+    return proof?.unspecified === undefined ? finding : { ...finding, unspecified: proof.unspecified }
+  }
+  return draws.map((each) => {
+    const { failure: _, found: __, ...run } = each.run
+    const draw = { ...run.draw, findings: run.draw.findings.map(excused) }
+    if (draw.findings.every((finding, i) => finding === run.draw.findings[i])) return each
+    const { kinds: ___, ...judged } = judgedDraw(run, draw, judging)
+    return { ...each, run: { ...run, ...judged, draw } }
+  })
+}
+
+/** A workload that one shard has left out may have worked in another. */
+function withoutUnfit(scope: ExplorationScope, draws: readonly Draw[]): ExplorationScope {
+  const all = draws.flatMap(({ run }) => run.draw.unfit ?? [])
+  const unfit = new Map(all.map((each) => [each.what[0], each]))
+  for (const { run } of draws) if (run.draw.test.form === undefined) unfit.delete(run.draw.test.workload)
+  const workloads = scope.workloads.filter((name) => !unfit.has(name))
+  return { ...scope, workloads, untested: [...unfit.values(), ...scope.untested] }
 }
 
 function findingsOf(
@@ -141,7 +173,12 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
  * all the settings of the example's workload by chance gets the example's name.
  */
 function workloadBeside(example: DrawnTest, test: DrawnTest): string {
-  if (test.workload !== example.workload || test.workloadSettings !== undefined) return declaredWorkload(test)
+  if (
+    (test.form ?? example.form) !== undefined ||
+    test.workload !== example.workload ||
+    test.workloadSettings !== undefined
+  )
+    return declaredWorkload(test)
   const lacked = example.workloadSettings?.filter((setting) => !test.settings.includes(setting)) ?? []
   return lacked.length === 0 ? declaredWorkload(example) : `${test.workload} without ${listed(lacked, 'or')}`
 }

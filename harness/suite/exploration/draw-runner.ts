@@ -1,13 +1,14 @@
 /** Runs the cell of an exploration. Each seed draws a whole test, which then runs like any other. */
-import { globSync, lstatSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { listed } from '../../../reports/format.ts'
-import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import { doubtsOf, isFinding } from '../../core/doubts/doubt.ts'
 import { HarnessError, invariant } from '../../core/errors.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
 import { hasUnacceptedViolation } from '../../core/results/known.ts'
+import { DiskBudget } from '../../execute/disk-budget.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
+import type { PreparedAttempt } from '../../execute/guarantees/prepare-attempts.ts'
 import { withHiddenInRun } from '../../execute/hidden-anomalies.ts'
 import { warnOfUnknownNames } from '../../execute/known-names.ts'
 import type { Observer } from '../../execute/observer.ts'
@@ -15,10 +16,11 @@ import { getImages } from '../../execute/prepare-cluster.ts'
 import { executeKeepingViolation } from '../../execute/recorded-before-error.ts'
 import { withReports } from '../../execute/write-reports.ts'
 import { demandsOf } from '../../plugins/demands.ts'
-import { drawTest, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
+import { type Drawn, drawTest, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
 import { refusedFaults } from '../../scenario/exploration/refused-faults.ts'
 import { scopeOf, subjectOf } from '../../scenario/exploration/scope.ts'
 import { loadSearchSpace, type SearchSpace } from '../../scenario/exploration/search-space.ts'
+import { turnOf } from '../../scenario/exploration/turns.ts'
 import { loadRunPreparer } from '../../scenario/prepare-run.ts'
 import { identityOf, identityOfRun } from '../cell-identity.ts'
 import { asTypedCell } from '../cell-options.ts'
@@ -26,11 +28,19 @@ import type { Cell } from '../cells.ts'
 import { assertionsOf, type CellRun } from '../judged-run.ts'
 import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
+import { unfitWorkloads } from './fitting-workloads.ts'
 import { type Followed, FollowUpOfFinding } from './follow-up.ts'
+import { formsOf, repeatForm, runForm, testOfForm } from './form-draws.ts'
 import { ExplorationGuide } from './guide.ts'
 import { failsExploration, type Judging, judgedDraw } from './judged-draw.ts'
+import { measuredIn } from './measured-draw.ts'
 import { occurrencesIn } from './occurrences.ts'
 import { eventsIn } from './seen-events.ts'
+
+/** What a seed stands for. */
+type Draw = Drawn | { readonly test: DrawnTest; readonly form: PreparedAttempt }
+
+type Search = Judging & { readonly space: SearchSpace; drawOf(seed: number): Draw }
 
 /** Each exploration learns for itself what the machine lacks, so none shares its preparation with another. */
 let explorations = 0
@@ -40,17 +50,24 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
   const space = await loadSearchSpace(asTypedCell(options))
   const { system, code } = space.preparer
   const { scenario } = space.starts[0].run
+  const forms = await formsOf(space)
+  const drawable = scopeOf(space)
   const scope: ExplorationScope = {
-    ...scopeOf(space),
+    ...drawable,
+    untested: [...drawable.untested, ...forms.untested],
     ...(failOnUnspecified && { failsOnUnspecified: true }),
     ...(demandsOf(scenario).length > 0 && { needsTrust: true }),
   }
-  const judging = { scope, known: options.known }
+  const drawOf = (seed: number): Draw => {
+    const turn = turnOf(seed, forms)
+    return 'form' in turn ? { ...turn, test: testOfForm(turn.form) } : drawTest(space, seed, turn)
+  }
+  const search = { scope, known: options.known, space, drawOf }
   const impossible = new Set<string>()
   const guide = new ExplorationGuide({
-    ...judging,
-    testOf: (seed) => drawTest(space, seed).test,
-    isPossible: ({ faults, upgradeTo = '' }) => ![...faults, upgradeTo].some((each) => impossible.has(each)),
+    ...search,
+    testOf: (seed) => drawOf(seed).test,
+    isPossible: (seed) => isPossible(drawOf(seed), impossible),
   })
   const hasOwnTime = options.time !== undefined
   return {
@@ -65,9 +82,40 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
     ...(scenario.configuration && { configured: scenario.settings }),
     imagesKey: `exploration ${++explorations}`,
     getImages: (observer) => prepareMachine(space, impossible, observer),
-    run: (seed, context) => runDraw(space, seed, judging, context),
-    exploration: { scope, guide, followUp: (order, context) => runFollowUp(space, order, judging, context) },
+    run: (seed, context) => runDraw(search, seed, context),
+    exploration: {
+      scope,
+      guide,
+      learn: (out, observer) => learnWhatFits(space, impossible, out, observer),
+      followUp: (order, context) => runFollowUp(search, order, context),
+    },
   }
+}
+
+/** `impossible` has the faults, versions and workloads that cannot be had. */
+function isPossible(draw: Draw, impossible: ReadonlySet<string>): boolean {
+  if ('form' in draw) return true
+  const { faults, upgradeTo = '', workload } = draw.test
+  const isLacking = [...faults, upgradeTo, `workload ${workload}`].some((each) => impossible.has(each))
+  return !isLacking && new DiskBudget(draw.run, '.').fitsMemory()
+}
+
+async function learnWhatFits(
+  space: SearchSpace,
+  impossible: Set<string>,
+  out: string,
+  observer: Observer,
+): Promise<ExplorationScope['untested']> {
+  const unfit = await unfitWorkloads(space, out, observer).catch((error: unknown) => {
+    if (!(error instanceof HarnessError) || observer.signal?.aborted) throw error
+    // The draws will meet the same error, and report it with their logs.
+    return []
+  })
+  for (const { what, why } of unfit) {
+    impossible.add(`workload ${what[0]}`)
+    observer.onMessage?.(`note: the workload ${what[0]} is left out. ${why}`)
+  }
+  return unfit
 }
 
 /** Gets every image that a draw may need, and adds the faults and versions that this machine cannot have to `impossible`. */
@@ -91,12 +139,35 @@ async function prepareMachine(space: SearchSpace, impossible: Set<string>, obser
   return images
 }
 
-async function runDraw(space: SearchSpace, seed: number, judging: Judging, context: CellContext): Promise<CellRun> {
+function runDraw(search: Search, seed: number, context: CellContext): Promise<CellRun> {
+  const draw = search.drawOf(seed)
+  return 'form' in draw ? runDrawnForm(search, seed, draw.form, context) : runRandomTest(search, seed, draw, context)
+}
+
+async function runDrawnForm(
+  search: Search,
+  seed: number,
+  form: PreparedAttempt,
+  context: CellContext,
+): Promise<CellRun> {
+  const { out, root: _, keeps = () => true, ...observer } = context
+  const { record, folder, draw } = await runForm(form, { out, known: search.known }, observer)
+  const run = judgedDraw({ seed, verdict: record.verdict }, { ...draw, subject: search.scope.subject }, search)
+  if (keeps(run)) return { ...run, folder }
+  rmSync(folder, { recursive: true, force: true })
+  return run
+}
+
+async function runRandomTest(
+  search: Search,
+  seed: number,
+  { options, test }: Drawn,
+  context: CellContext,
+): Promise<CellRun> {
   const { out, root, keeps = () => true, ...observer } = context
-  const { options, test } = drawTest(space, seed)
   const prepared = await (await loadRunPreparer(options)).prepare(seed, observer)
   const isFailure = (stopped: FinishedRun) =>
-    hasUnacceptedViolation(withHiddenInRun(stopped, prepared), undefined, judging.known)
+    hasUnacceptedViolation(withHiddenInRun(stopped, prepared), undefined, search.known)
   const ran = await executeKeepingViolation(prepared, out, observer, isFailure)
   const finished = { ...ran, record: withHiddenInRun(ran, prepared) }
   const { verdict } = finished.record
@@ -104,38 +175,33 @@ async function runDraw(space: SearchSpace, seed: number, judging: Judging, conte
   const { crashes, warning, risks, notChecked, ...figures } = figuresOfRun(finished.record)
   const run = judgedDraw(
     { seed, verdict, figures, ...assertionsOf([finished.record]) },
-    drawOf(finished, test, space),
-    judging,
+    recordOfDraw(finished, test, search.space),
+    search,
   )
-  warnOfUnknownNames(judging.known, run.kinds, observer)
+  warnOfUnknownNames(search.known, run.kinds, observer)
   if (keeps(run)) return { ...run, folder: withReports(finished, root, observer) }
   rmSync(finished.directory, { recursive: true, force: true })
   return run
 }
 
-function drawOf(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
+function recordOfDraw(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
   const { record, directory } = finished
-  const findings = occurrencesIn(finished, preparer.system)
   const doubt = doubtsOf(record).find((each) => !isFinding(each))
-  const confirmed = record.faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   return {
     test,
     subject: subjectOf(record.scenario),
     command: record.replay,
-    inForce: [...new Set(confirmed)],
     events: eventsIn(finished, variations.events),
     clientSeconds: (record.timings?.mainMs ?? 0) / 1000,
-    bytes: globSync('**', { cwd: directory }).reduce((sum, file) => sum + lstatSync(join(directory, file)).size, 0),
-    findings,
-    ...(doubt && { doubt: { code: doubt.code, sentence: clipped(doubt.sentence, LONGEST_SENTENCE) } }),
+    findings: occurrencesIn(finished, preparer.system),
+    ...measuredIn(directory, record.faults, doubt),
   }
 }
 
 async function runFollowUp(
-  { preparer: { system } }: SearchSpace,
+  search: Search,
   { run, finding: name, budgetMs, found }: FollowUpOrder,
-  judging: Judging,
-  { out, root: _, keeps: __, ...observer }: CellContext,
+  { out, root: _, keeps: __, ...context }: CellContext,
 ): Promise<CellRun> {
   const { draw } = run
   const finding = draw?.findings.find((each) => each.name === name)
@@ -144,11 +210,19 @@ async function runFollowUp(
   const runWith = ({ followed, others }: Followed): CellRun => {
     const kept = draw.findings.filter((each) => !others.some((other) => other.name === each.name))
     const findings = [...kept.map((each) => (each === finding ? followed : each)), ...others]
-    return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, judging), folder }
+    return { ...judgedDraw(run, { ...draw, findings, followedUp: name }, search), folder }
   }
-  const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
-  const fails = (each: Occurrence): boolean => failsExploration(each, judging)
-  const followUp = new FollowUpOfFinding(finding, { folder, system, found, fails, onProgress })
   // The tries are no runs of the suite, so nobody needs to hear of their folders.
-  return runWith(await followUp.run(budgetMs, { ...observer, onBegun() {} }))
+  const observer = { ...context, onBegun() {} }
+  const drawn = search.drawOf(run.seed)
+  if ('form' in drawn) {
+    const followUp = await repeatForm(drawn.form, { name, folder, known: search.known, budgetMs }, observer)
+    return runWith({ followed: { ...finding, followUp }, others: [] })
+  }
+  const { system } = search.space.preparer
+  const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
+  const fails = (each: Occurrence): boolean => failsExploration(each, search)
+  return runWith(
+    await new FollowUpOfFinding(finding, { folder, system, found, fails, onProgress }).run(budgetMs, observer),
+  )
 }

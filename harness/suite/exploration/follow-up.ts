@@ -7,16 +7,18 @@ import type { System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { type FollowUp, labelOf, type Occurrence, shownIn } from '../../core/results/exploration.ts'
-import type { ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+import type { HitCount, ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { errorForReport } from '../../execute/error-text.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import type { Observer } from '../../execute/observer.ts'
-import { readFailedRun } from '../../execute/shrink/failed-run.ts'
+import { type FailedRun, readFailedRun } from '../../execute/shrink/failed-run.ts'
 import { shrinkRun } from '../../execute/shrink/shrink-run.ts'
 import { type OpenedRun, openStored, recorded } from '../../execute/stored-folder.ts'
 import { withReports } from '../../execute/write-reports.ts'
 import { pathFromHere } from '../../scenario/load-faults.ts'
+import { whyOfUncovered } from './excuses.ts'
 import { occurrencesIn } from './occurrences.ts'
 
 /** An exploration has minutes for a finding, which are better spent on removing faults than on an exact rate. */
@@ -43,6 +45,8 @@ export class FollowUpOfFinding {
   readonly #folder: string
   readonly #others = new Map<string, Occurrence>()
   #tries = 0
+  /** The fault families of each try that did not show the finding. */
+  readonly #misses: ReadonlySet<string>[] = []
   #best: ShrunkPlan | undefined
 
   constructor(finding: Occurrence, draw: FollowedDraw) {
@@ -60,12 +64,17 @@ export class FollowUpOfFinding {
       const failed = await readFailedRun(stored, { anomaly: this.#finding.name, trustPlugins: true })
       const onTried = (tried: FinishedRun): void => this.#noteTry(tried, stored.scenario, observer)
       const onKept = (best: ShrunkPlan): void => this.#notePlan(best)
-      const shrunk = await shrinkRun(failed, { out, budgetMs, freshTries: FRESH_TRIES, onTried, onKept }, observer)
+      const endMs = performance.now() + budgetMs
+      const shrink = (run: FailedRun, share: number): Promise<ShrinkResult> => {
+        const budgetMs = share * (endMs - performance.now())
+        return shrinkRun(run, { out, budgetMs, freshTries: FRESH_TRIES, onTried, onKept }, observer)
+      }
+      const covered = withoutFaults(failed, this.#finding.uncovered ?? [])
+      const shrunk = (covered && (await unlessMissed(shrink(covered, 1 / 2)))) ?? (await shrink(failed, 1))
       return { followed: this.#describedBy(shrunk), others: [...this.#others.values()] }
     } catch (error) {
       observer.signal?.throwIfAborted()
-      const isMiss = error instanceof UsageError && error.code === 'NOT_REPRODUCED'
-      return this.#soFar(isMiss || this.#best !== undefined ? undefined : errorForReport(error))
+      return this.#soFar(isMiss(error) || this.#best !== undefined ? undefined : errorForReport(error))
     } finally {
       // Tools that upload a folder follow its links.
       for (const link of globSync(['latest', '*/latest'], { cwd: out })) rmSync(join(out, link), { force: true })
@@ -86,11 +95,14 @@ export class FollowUpOfFinding {
   #noteTry(tried: FinishedRun, { settings }: Scenario, observer: Observer): void {
     this.#tries += 1
     const shown = occurrencesIn(tried, this.#draw.system)
+    const again = shown.find(({ name }) => name === this.#finding.name)
     const { isAfterStrictLoss: _, ...onAnyDisk } = this.#finding
-    if (shown.some(({ name, isAfterStrictLoss }) => name === onAnyDisk.name && !isAfterStrictLoss))
-      this.#finding = onAnyDisk
+    if (again !== undefined && !again.isAfterStrictLoss) this.#finding = onAnyDisk
     // Shrinking may have removed a setting on which a promise depends.
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
+    const { uncovered: __, unspecified: ___, ...promised } = this.#finding
+    if (again !== undefined && !again.uncovered && !again.unspecified) this.#finding = promised
+    if (again === undefined) this.#misses.push(familiesIn(tried.record))
     const fresh = this.#newAmong(shown)
     if (fresh.length === 0) return
     const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
@@ -116,20 +128,54 @@ export class FollowUpOfFinding {
   /** The small run describes the finding from now on. */
   #describedBy(shrunk: ShrinkResult): Occurrence {
     const finding = this.#finding
-    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system)
-    const { unspecified, isAfterStrictLoss, ...shown } = small.find(({ name }) => name === finding.name) ?? finding
+    const smallRun = recorded(openStored(shrunk.folder) as OpenedRun)
+    const small = occurrencesIn(smallRun, this.#draw.system)
+    const { unspecified, uncovered, isAfterStrictLoss, ...shown } =
+      small.find(({ name }) => name === finding.name) ?? finding
     const smallest = smallestOf(shrunk, this.#folder)
     // The original run has already shown whether the finding comes under promised conditions.
     const isOpen = unspecified !== undefined && finding.unspecified !== undefined
+    const isUncovered = uncovered !== undefined && finding.uncovered !== undefined
+    const ofTries =
+      isUncovered && finding.kind === 'crash' && this.#whyNeeded(uncovered, smallRun.record, smallest.runs)
+    const why = (isOpen && unspecified) || ofTries
     return {
       ...shown,
       rows: shown.rows.filter(({ text }) => text !== smallest.needed),
-      ...(isOpen && { unspecified }),
+      ...(why && { unspecified: why }),
+      ...(isUncovered && { uncovered }),
       ...(isAfterStrictLoss && finding.isAfterStrictLoss && { isAfterStrictLoss }),
       ...(finding.ofTry !== undefined && { ofTry: finding.ofTry }),
       followUp: { tries: shrunk.tries, smallest },
     }
   }
+
+  /** A miss says something about the uncovered faults only if its try had all other families of the smallest plan. */
+  #whyNeeded(uncovered: readonly string[], small: RunRecord, runs: HitCount): string | undefined {
+    const removed = new Set(uncovered)
+    const others = familiesIn(small).difference(removed)
+    const misses = this.#misses.filter((families) => families.isDisjointFrom(removed) && others.isSubsetOf(families))
+    return whyOfUncovered(uncovered, runs, misses.length, this.#draw.system)
+  }
+}
+
+function familiesIn({ faults }: RunRecord): ReadonlySet<string> {
+  return new Set(faults.map(({ type }) => type))
+}
+
+function isMiss(error: unknown): boolean {
+  return error instanceof UsageError && error.code === 'NOT_REPRODUCED'
+}
+
+function unlessMissed(shrinking: Promise<ShrinkResult>): Promise<ShrinkResult | undefined> {
+  return shrinking.catch((error: unknown) => (isMiss(error) ? undefined : Promise.reject(error)))
+}
+
+/** Returns the run without the faults of these families, or undefined if it has none. */
+function withoutFaults(failed: FailedRun, families: readonly string[]): FailedRun | undefined {
+  const { timeline } = failed
+  const faults = timeline.faults.filter(({ action }) => action.do !== 'fault' || !families.includes(action.family))
+  return faults.length === timeline.faults.length ? undefined : { ...failed, timeline: { ...timeline, faults } }
 }
 
 function smallestOf(shrunk: ShrunkPlan, original: string): NonNullable<FollowUp['smallest']> {

@@ -22,13 +22,16 @@ const FOLLOW_UP_MS = { least: 2 * 60_000, usual: 4 * 60_000, most: 15 * 60_000 }
 const CLOSING_MS = 15_000
 /** The tests that show one bug may show others too, so some of them are always kept. */
 const AVOIDED_MAX = 0.75
+/** A draw that takes more than this share of the budget would crowd out the others. */
+const DRAW_SHARE = 1 / 3
+const FUTILE_FORMS = 2
 
 type DrawnRun = TimedRun & { readonly draw: DrawRecord }
 
 export type GuideParts = Judging & {
   testOf(seed: number): DrawnTest
-  /** Returns false if this machine lacks an image or a kernel feature that the test needs. */
-  isPossible(test: DrawnTest): boolean
+  /** Returns false if the test needs an image, a kernel feature or memory that this machine lacks, or a workload that does not fit. */
+  isPossible(seed: number): boolean
 }
 
 export class ExplorationGuide implements Guide {
@@ -54,10 +57,18 @@ export class ExplorationGuide implements Guide {
     if ('status' in entry && entry.draw !== undefined) this.#runs.set(entry.seed, { ...entry, draw: entry.draw })
   }
 
-  avoids(seed: number, leftMs: number): boolean {
+  rate(seed: number, leftMs: number, budgetMs: number): ReturnType<Guide['rate']> {
     const test = this.#parts.testOf(seed)
-    if (!this.#parts.isPossible(test) || test.timeMs + this.#overheadMs() > leftMs) return true
-    return Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
+    const neededMs = test.timeMs + this.#overheadMs()
+    const owesFollowUp =
+      this.#pending().length > 0 && FOLLOW_UP_SHARE * budgetMs - this.#followUpMs >= FOLLOW_UP_MS.least
+    const keptMs = owesFollowUp && leftMs >= FOLLOW_UP_MS.least + CLOSING_MS ? FOLLOW_UP_MS.least + CLOSING_MS : 0
+    if (neededMs > leftMs - keptMs || !this.#parts.isPossible(seed)) return 'impossible'
+    const isAvoided =
+      test.form === undefined
+        ? Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
+        : this.#areFormsFutile()
+    return isAvoided || test.timeMs > DRAW_SHARE * budgetMs ? 'poor' : 'good'
   }
 
   nextFollowUp(leftMs: number, budgetMs: number): FollowUpOrder | undefined {
@@ -68,7 +79,7 @@ export class ExplorationGuide implements Guide {
     // One share is kept for a worse finding that may still come.
     const shareMs = (FOLLOW_UP_SHARE * budgetMs - this.#followUpMs) / (pending.length + 1)
     const wantedMs = Math.min(Math.max(shareMs, FOLLOW_UP_MS.usual), FOLLOW_UP_MS.most)
-    const isEnding = leftMs <= creditMs + this.#usualRunMs()
+    const isEnding = leftMs <= creditMs + CLOSING_MS + this.#usualRunMs()
     const [next] = pending
     if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
     this.#followed.add(next.finding.name)
@@ -107,7 +118,9 @@ export class ExplorationGuide implements Guide {
    * is how often the runs with those features showed it.
    */
   #chanceOfRepeat(test: DrawnTest): number {
-    const draws = [...this.#runs.values()].map(({ draw }) => ({ ...draw, features: featuresOf(draw.test) }))
+    const draws = [...this.#runs.values()]
+      .filter(({ draw }) => draw.test.form === undefined)
+      .map(({ draw }) => ({ ...draw, features: featuresOf(draw.test) }))
     const names = new Set(
       draws.flatMap(({ findings }) => findings.flatMap((each) => (each.isOfObservation ? [] : each.name))),
     )
@@ -118,6 +131,12 @@ export class ExplorationGuide implements Guide {
       return hits.length / draws.filter(({ features }) => needed.isSubsetOf(features)).length
     })
     return Math.max(0, ...chances)
+  }
+
+  /** All forms need a leader that ordeal can steer. If the first ones reached nothing, the others will not either. */
+  #areFormsFutile(): boolean {
+    const forms = [...this.#runs.values()].filter(({ draw }) => draw.test.form !== undefined)
+    return forms.length >= FUTILE_FORMS && forms.every(({ status }) => status === 'unknown')
   }
 
   /** Returns the usual time that a run takes beyond its main phase. */
@@ -140,7 +159,7 @@ function leadsIn({ findings }: DrawRecord): readonly Occurrence[] {
 }
 
 function hasMissed(followUp: FollowUp | undefined): boolean {
-  return followUp !== undefined && followUp.tries > 0 && followUp.smallest === undefined
+  return followUp !== undefined && followUp.tries > 0 && followUp.smallest === undefined && !followUp.hits
 }
 
 function featuresOf({ workload, nodes, faults, settings }: DrawnTest): ReadonlySet<string> {

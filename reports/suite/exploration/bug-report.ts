@@ -8,16 +8,17 @@ import {
   diskText,
   followUpSentences,
   frequencyText,
+  promiseText,
   type ShownFinding,
   testText,
 } from './sentences.ts'
 
 export function bugReport(finding: ShownFinding, exploration: ExplorationResult): string {
-  const { headline, rows, evidence, example, followUp, unspecified } = finding
+  const { headline, rows, evidence, example, followUp } = finding
   const sentences = [
     ...rows.map(({ text }) => text),
     companionsText(finding),
-    unspecified,
+    promiseText(finding),
     diskText(finding),
     bugsText(finding),
   ]

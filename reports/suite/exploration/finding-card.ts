@@ -1,5 +1,4 @@
 /** Shows one finding of an exploration: what was seen, how often, its smallest plan, and how to repeat and report it. */
-import { quoted } from '../../../harness/core/replay-command.ts'
 import { type ExplorationResult, folderOf, type OtherRun } from '../../../harness/core/results/exploration.ts'
 import { capitalized } from '../../format.ts'
 import { definition, details, tag } from '../../html/blocks.ts'
@@ -17,6 +16,8 @@ import {
   followUpSentences,
   frequencyText,
   minutesText,
+  promiseText,
+  repeatingCommand,
   type ShownFinding,
   testText,
 } from './sentences.ts'
@@ -42,7 +43,7 @@ export function findingCard(
       details('Operations and log lines', html`<pre>${evidence}</pre>`, undefined, picture === undefined),
     folder === undefined
       ? commandBox(`again-${number}`, 'Make the same test again', typed(example.command))
-      : commandBox(`again-${number}`, 'Run it again from its files', typed(`ordeal run ${quoted(folder)}`), folder),
+      : commandBox(`again-${number}`, 'Run it again from its files', typed(repeatingCommand(folder)), folder),
     details(
       'Draft of a bug report',
       commandBox(`draft-${number}`, 'Markdown', bugReport(finding, exploration)),
@@ -61,7 +62,7 @@ function rowsOf(finding: ShownFinding, exploration: ExplorationResult): Content 
   const all: readonly (readonly [string, Content])[] = [
     ...rows.map(({ label, text }) => [capitalized(label), text] as const),
     ['With it', companionsText(finding)],
-    ['Unspecified', unspecified],
+    [unspecified ? 'Unspecified' : 'Promises', promiseText(finding)],
     ['Disks', diskText(finding)],
     ['Known bug', bugsText(finding)],
     ['Listed as known', known],

@@ -103,6 +103,7 @@ function banner(result: SuiteResult, cell: CellResult, findings: readonly ShownF
       stopped > 0 ? `The budget stopped ${count(stopped)} more.` : undefined,
     ),
     keyFigure('Operations', count(cell.runs.reduce((sum, { figures }) => sum + (figures?.operations ?? 0), 0))),
+    exploration.confirmed ? keyFigure('Confirmed faults', count(exploration.confirmed)) : undefined,
     keyFigure('Search', minutesText(seconds.search), `Clients were at work for ${share}% of it.`),
     keyFigure('Repeating and shrinking', minutesText(seconds.followUps)),
   ]
@@ -144,7 +145,7 @@ function remarks({ changes, ...result }: SuiteResult, hasBaseline: boolean): Con
 }
 
 function tested({ tested, inconclusive }: ExplorationResult): Content {
-  const tally = (head: string, runs: RunCounts): Content => {
+  const tally = (head: string, runs: RunCounts = {}): Content => {
     const columns: readonly Column<readonly [string, number]>[] = [
       { head, isRowHeader: true, cell: ([name]) => name },
       { head: 'Runs', isNumber: true, cell: ([, number]) => count(number) },
@@ -160,7 +161,7 @@ function tested({ tested, inconclusive }: ExplorationResult): Content {
     note(
       'These tables count the runs that reached a conclusion. A fault family counts only if a measurement confirmed it.',
     ),
-    html`<div class="tested"><div>${tally('Workload', tested.workloads)}${tally('Nodes', tested.sizes)}${tally('Event', tested.events)}</div>
+    html`<div class="tested"><div>${tally('Workload', tested.workloads)}${tally('Scenario', tested.forms)}${tally('Nodes', tested.sizes)}${tally('Event', tested.events)}</div>
 ${tally('Fault', tested.faults)}${tally('Setting', tested.settings)}</div>`,
     open.length > 0 && details('Draws without a conclusion', bulletList(open), undefined, true),
   ]

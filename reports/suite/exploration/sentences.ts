@@ -1,5 +1,6 @@
 /** Words the results of an exploration, in the same way for the terminal, the page, JUnit and the drafts of bug reports. */
 import { isSweep } from '../../../harness/core/plan/sweeps.ts'
+import { quoted } from '../../../harness/core/replay-command.ts'
 import {
   counts,
   type DrawnTest,
@@ -12,6 +13,8 @@ import {
   type RunCounts,
 } from '../../../harness/core/results/exploration.ts'
 import { count, counted, listed } from '../../format.ts'
+
+const REPEATS = 5
 
 export type ShownFinding = ExplorationFinding & {
   /** These less severe findings came in exactly the same runs, so the report lists them under this one. */
@@ -62,10 +65,12 @@ export function drawText({ test, findings, doubt, followedUp }: DrawRecord): str
   if (followUp !== undefined) return `${followedUp}: ${followUpText(followUp)}`
   const names = findings.map(({ name, unspecified }) => (unspecified === undefined ? name : `${name} (unspecified)`))
   const open = doubt === undefined ? [] : [`undecided (${doubt.code})`]
-  return `${test.workload} under ${test.faults.join(', ') || 'no fault'}: ${[...names, ...open].join(', ') || 'valid'}`
+  const what = test.form ?? `${test.workload} under ${test.faults.join(', ') || 'no fault'}`
+  return `${what}: ${[...names, ...open].join(', ') || 'valid'}`
 }
 
-export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo }: DrawnTest): string {
+export function testText({ workload, nodes, rate, timeMs, faults, upgradeTo, form }: DrawnTest): string {
+  if (form !== undefined) return `the scenario ${form} on ${counted(nodes, 'node')}`
   const load = `${workload} on ${counted(nodes, 'node')} at up to ${count(rate)} operations a second`
   const upgrade = upgradeTo === undefined ? '' : `, with an upgrade to ${upgradeTo}`
   return `${load}, for ${faults.some(isSweep) ? 'up to ' : ''}${count(Math.round(timeMs / 1000))} s, under ${listed(faults) || 'no fault'}${upgrade}`
@@ -78,8 +83,9 @@ export function frequencyText({ seeds }: ExplorationFinding, exploration: Explor
 /** The plan is known to be enough. Only `needed` says whether its parts are necessary. */
 export function followUpText(followUp: FollowUp | undefined): string {
   if (followUp === undefined) return 'not repeated or shrunk'
-  const { smallest, tries, error } = followUp
+  const { smallest, tries, hits, error } = followUp
   if (error !== undefined) return `could not be repeated: ${error.split('\n')[0]}`
+  if (hits) return `came again in ${hits} of ${counted(tries, 'try', 'tries')}`
   if (smallest === undefined)
     return tries === 0
       ? 'could not be repeated in the time that was left'
@@ -99,6 +105,12 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
   return bugs.length === 0
     ? undefined
     : `It has the symptom of ${bugs.length === 1 ? 'a known bug' : 'known bugs'}: ${bugs.join('; ')}.`
+}
+
+/** Returns the reason why the finding breaks no promise, or why it counts although a fault without a promise came before it. */
+export function promiseText({ unspecified, uncovered }: ExplorationFinding): string | undefined {
+  if (unspecified !== undefined || uncovered === undefined) return unspecified
+  return `It came after ${listed(uncovered)}, which no promise covers. It counts, because no tries have shown that it needs that.`
 }
 
 /** Says so if a finding came only on disks that lose more than ext4, because its risk on a real disk may then be lower. */
@@ -158,6 +170,11 @@ export function inconclusiveText(exploration: ExplorationResult): string | undef
   return reasons.length === 0
     ? undefined
     : `${count(draws - concluded)} of ${counted(draws, 'draw')} (${reasons.join(', ')})`
+}
+
+/** A finding on real servers comes only now and then, so one try would say little. */
+export function repeatingCommand(folder: string): string {
+  return `ordeal run ${quoted(folder)} --repeat ${REPEATS}`
 }
 
 export function minutesText(seconds: number): string {

@@ -1,5 +1,4 @@
 /** Renders the analysis of an exploration for a terminal. */
-import { quoted } from '../../../harness/core/replay-command.ts'
 import { type ExplorationResult, folderOf } from '../../../harness/core/results/exploration.ts'
 import type { Status } from '../../../harness/core/results/suite-result.ts'
 import { wrapped } from '../../format.ts'
@@ -17,6 +16,8 @@ import {
   inconclusiveText,
   neverReachedSentences,
   otherWorkloadsText,
+  promiseText,
+  repeatingCommand,
   type ShownFinding,
   untestedSentences,
 } from './sentences.ts'
@@ -76,7 +77,7 @@ function findingLines(
   exploration: ExplorationResult,
   out: string,
 ): readonly string[] {
-  const { headline, name, followUp, known, unspecified } = finding
+  const { headline, name, followUp, known } = finding
   const folder = folderOf(finding)
   const sentences = [
     headline,
@@ -85,13 +86,13 @@ function findingLines(
       tryText(finding),
       companionsText(finding),
       otherWorkloadsText(finding),
-      unspecified,
+      promiseText(finding),
       diskText(finding),
       bugsText(finding),
       known && `It is listed as known: ${known}`,
     ].flatMap((text) => text ?? []),
   ]
-  const command = folder === undefined ? finding.example.command : `ordeal run ${quoted(out + folder)}`
+  const command = folder === undefined ? finding.example.command : repeatingCommand(out + folder)
   const lines = [...sentences.flatMap((text) => wrapped(text, WIDTH - NUMBER_WIDTH)), command]
   return lines.map((line, i) => (i === 0 ? String(number) : '').padEnd(NUMBER_WIDTH) + line)
 }

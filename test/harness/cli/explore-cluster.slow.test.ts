@@ -20,7 +20,7 @@ if (globSync('runs/*/*/*/*/shrunk/.shrinking-*-' + process.env.JOB).length > 0) 
 const EAGER_GUIDE = `import { ExplorationGuide } from '${join(import.meta.dirname, '../../../harness/suite/exploration/guide.ts')}'
 const { note } = ExplorationGuide.prototype
 ExplorationGuide.prototype.note = function (entry) { note.call(this, entry.draw?.followedUp ? entry : { ...entry, seconds: 2400 }) }
-ExplorationGuide.prototype.avoids = () => false`
+ExplorationGuide.prototype.rate = () => 'good'`
 const BREAKS_AT_RESTART = `import { existsSync } from 'node:fs'
 if (existsSync(process.env.FILE)) process.env.READ_ONLY = 'yes'
 await import('${HERE}/store.mjs')`
@@ -111,6 +111,16 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     expect([exitCode, stdout.replace(/\s+/g, ' ')]).toEqual([code, expect.stringContaining(text)])
     const [page] = globSync('runs/explore-store/shard*/*/2*/report.html', { cwd })
     expect(read(page).includes('machine was overloaded')).toBe(load > 0)
+  })
+
+  it('leaves out a workload that the client cannot serve, and says why', async () => {
+    const { cwd, call } = project()
+    const workloads = "explore: { workloads: ['plain-register', 'plain-set'],"
+    writeFileSync(join(cwd, 'local.mjs'), DEFINITION.replace("'write']", "'write', 'add']").replace('explore: {', workloads))
+    const { stdout } = await call(...EXPLORE, '--budget=9s', '--json')
+    const { inconclusive, untested, tested } = JSON.parse(stdout).cells[0].exploration
+    expect([inconclusive, Object.keys(tested.workloads)]).toEqual([[], ['plain-register']])
+    expect(untested[0]).toEqual({ what: ['plain-set'], why: expect.stringContaining('the client broke its contract') })
   })
 
   it('is one cell of a suite, and passes with a known finding', async () => {

@@ -3,9 +3,10 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { declaredWorkload } from '../../../../harness/core/results/exploration.ts'
 import { defineSystem } from '../../../../harness/plugins/define-system.ts'
-import { drawTest, firstOfCycle } from '../../../../harness/scenario/exploration/draw-test.ts'
+import { drawTest } from '../../../../harness/scenario/exploration/draw-test.ts'
 import { scopeOf } from '../../../../harness/scenario/exploration/scope.ts'
 import { loadSearchSpace } from '../../../../harness/scenario/exploration/search-space.ts'
+import { firstOfCycle, turnOf } from '../../../../harness/scenario/exploration/turns.ts'
 import { loadRunPreparer } from '../../../../harness/scenario/prepare-run.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
@@ -19,10 +20,12 @@ const DISK_FAULTS = [
   'file-points:error',
 ]
 
-/** Eleven seeds pass once through all kinds of draw. */
-async function drawn(options, seeds = 11) {
+const NO_FORMS = { early: [], others: [] }
+
+/** Thirteen seeds pass once through all kinds of draw. */
+async function drawn(options, seeds = 13) {
   const space = await loadSearchSpace(options)
-  const all = Array.from({ length: seeds }, (_, seed) => drawTest(space, seed))
+  const all = Array.from({ length: seeds }, (_, seed) => drawTest(space, seed, turnOf(seed, NO_FORMS)))
   const tests = all.map(({ test }) => test)
   const [faults, settings] = ['faults', 'settings'].map((part) => [...new Set(tests.flatMap((test) => test[part]))])
   return { all, tests, faults, settings, space }
@@ -53,7 +56,7 @@ describe('the tests that an exploration draws', () => {
   it.each(['etcd', 'rabbitmq', 'kafka'])('are all accepted as runs of %s', async (system) => {
     const { all } = await drawn({ system, powerLoss: true })
     for (const [seed, { options, test }] of all.entries()) {
-      const { scenario } = (await loadRunPreparer(options)).prepareOffline(seed)
+      const { scenario, system: tested } = (await loadRunPreparer(options)).prepareOffline(seed)
       expect(scenario).toMatchObject({
         workload: test.workload,
         nodes: test.nodes,
@@ -61,12 +64,12 @@ describe('the tests that an exploration draws', () => {
         timeMs: test.timeMs,
       })
       for (const [name, value] of test.settings.map((each) => each.split('=')))
-        expect(scenario.settings[name]).toBe(value)
+        expect(scenario.settings[name] ?? tested.options[name].default).toBe(value)
     }
   })
 
   it('depend on the seed alone, and have low thresholds and two to four families, or else a plan', async () => {
-    const [{ tests, faults }, again] = [await drawn({ system: 'etcd' }, 22), await drawn({ system: 'etcd' }, 3)]
+    const [{ tests, faults }, again] = [await drawn({ system: 'etcd' }, 26), await drawn({ system: 'etcd' }, 3)]
     expect(again.tests).toEqual(tests.slice(0, 3))
     expect(new Set(tests.map(({ workload }) => workload)).size).toBeGreaterThan(3)
     expect(faults).toEqual(expect.arrayContaining(['aimed', 'log-points', 'members', 'transfer', 'upgrade']))
@@ -93,27 +96,44 @@ describe('the tests that an exploration draws', () => {
   })
 
   it('give aimed faults the time of twenty failovers or more, since one chain of them can take ten', async () => {
-    const { tests } = await drawn({ system: 'kafka' }, 33)
+    const { tests } = await drawn({ system: 'kafka' }, 26)
     const lengths = tests.filter(({ faults }) => faults[0] === 'aimed').map(({ timeMs }) => timeMs)
-    expect(lengths).toHaveLength(6)
+    expect(lengths).toHaveLength(2)
     expect(Math.min(...lengths)).toBeGreaterThanOrEqual(80_000)
   })
 
   it('have disk faults only with the option, which the analysis otherwise names', async () => {
-    const [without, allowed] = [await drawn({ system: 'etcd' }), await drawn({ system: 'etcd', powerLoss: true })]
+    const [without, allowed] = [await drawn({ system: 'etcd' }), await drawn({ system: 'etcd', workload: 'register', powerLoss: true }, 26)]
     expect(without.faults.filter((each) => DISK_FAULTS.includes(each))).toEqual([])
     expect(whyUntested(without.space, 'power')).toContain('--power-loss')
     expect(allowed.faults).toEqual(expect.arrayContaining(['power', 'aimed:power', 'log-points:power']))
     expect(whyUntested(allowed.space, 'bit-flip')).toContain('never drawn')
   })
 
-  it('begin with the sweeps of files, and leave the choice of a real file system to the run', async () => {
+  it('soon have the sweeps of files, and leave the choice of a real file system to the run', async () => {
     const { tests, settings } = await drawn({ system: 'etcd', workload: 'register', powerLoss: true })
-    expect([0, 4].map((turn) => tests[firstOfCycle(7) + turn])).toMatchObject([
+    expect([1, 7].map((turn) => tests[turn])).toMatchObject([
       { faults: ['file-points'], rate: 100 },
       { faults: ['file-points:error'], rate: 100 },
     ])
     expect(settings.join()).not.toContain('file-system')
+  })
+
+  it('begin with a short storm at a low rate, which ends at its first violation', async () => {
+    const [{ options, test }] = (await drawn({ system: 'etcd', workload: 'register' }, 1)).all
+    expect(options).toMatchObject({ intensity: 'storm', stopOnViolation: true })
+    expect([test.timeMs <= 30_000, test.rate <= 500]).toEqual([true, true])
+  })
+
+  it('keep a node of Kafka away until the others have cleaned their metadata', async () => {
+    const { all } = await drawn({ system: 'kafka' })
+    expect(all.map(({ run }) => run.scenario.faultTime?.minMs)).toContain(70_000)
+  })
+
+  it('take each form once in a cycle, the early ones first', () => {
+    const forms = { early: ['a', 'b', 'c', 'd'], others: ['e', 'f', 'g'] }
+    const turns = Array.from({ length: 101 }, (_, i) => turnOf(firstOfCycle(5_000) + i, forms).form ?? '.')
+    expect(turns.join('')).toMatch(/^\.abc\.d\.+e\.+f\.+g\.+$/)
   })
 
   it('cut the power of Kafka only if it flushes, and never that of a stream', async () => {

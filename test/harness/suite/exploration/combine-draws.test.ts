@@ -236,3 +236,24 @@ describe('the folders of an exploration', () => {
     ).toBe(0)
   })
 })
+
+describe('a crash after a fault that no promise covers', () => {
+  const after = (uncovered, more) => ({ ...CRASH, uncovered, ...more })
+  const proved = drawEntry(1, [after(['clock'], { unspecified: 'It needs clock.' })], { followedUp: CRASH.name })
+
+  it('fails the exploration until the tries of one draw have shown that it needs that fault', () => {
+    const draws = [drawEntry(1, [after(['clock'])]), drawEntry(2, [after(['clock', 'disk'])])]
+    expect([resultOf(draws).status, resultOf([...draws, proved]).status]).toEqual(['failed', 'passed'])
+  })
+
+  it('still fails it if it also came without that fault', () => {
+    const draws = [drawEntry(1, [after(['clock'])]), drawEntry(2, [after(['disk'])])]
+    expect(resultOf([...draws, proved]).status).toBe('failed')
+  })
+})
+
+it('the analysis names a workload that did not fit, and does not miss it', () => {
+  const unfit = [{ what: ['watch'], why: 'In a trial without faults, it failed.' }]
+  const { workloads, untested } = analysisOf(resultOf([drawEntry(1, [], { unfit })]))
+  expect([workloads, untested[0]]).toEqual([['register'], unfit[0]])
+})

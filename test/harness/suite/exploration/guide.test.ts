@@ -3,15 +3,16 @@ import { ClusterCapacity } from '../../../../harness/execute/cluster-capacity.ts
 import { ExplorationGuide } from '../../../../harness/suite/exploration/guide.ts'
 import { Scheduler } from '../../../../harness/suite/scheduler.ts'
 import { UNSHARDED } from '../../../../harness/suite/shard.ts'
-import { drawEntry, finding, SCOPE, SMALLEST, TEST } from '../../../support/explorations.ts'
+import { drawEntry, finding, SCOPE, SMALLEST, TEST, UNDECIDED } from '../../../support/explorations.ts'
 
 const MINUTE = 60_000
 /** Odd seeds watch, and even ones write registers. */
 const testOf = (seed) => ({ ...TEST, workload: seed % 2 === 1 ? 'watch' : 'register' })
 
-/** Runs an exploration to its end. A draw takes a minute and has the findings of `findingsOf`, and a follow-up takes all its time. */
-function explored(budgetMs, findingsOf, { known, isPossible = () => true, fails = () => false } = {}) {
-  const guide = new ExplorationGuide({ scope: SCOPE, known, testOf, isPossible })
+/** Runs an exploration to its end. A draw takes a minute or `lengthOf` its seed, and has the findings of `findingsOf`, and a follow-up takes all its time. */
+function explored(budgetMs, findingsOf, { known, isPossible = () => true, fails = () => false, lengthOf = () => MINUTE } = {}) {
+  const drawn = (seed) => ({ ...testOf(seed), timeMs: lengthOf(seed) - 20_000 })
+  const guide = new ExplorationGuide({ scope: SCOPE, known, testOf: drawn, isPossible })
   const scheduler = new Scheduler([{ leastMs: MINUTE, exploration: { guide } }], {
     shard: UNSHARDED,
     budgetMs,
@@ -23,10 +24,10 @@ function explored(budgetMs, findingsOf, { known, isPossible = () => true, fails 
   for (let turn = scheduler.next(0); turn !== undefined; turn = scheduler.next(nowMs)) {
     const { seed, followUp, startMs } = turn
     const hasFailed = !followUp && fails(startMs)
-    const ms = hasFailed ? 50 : (followUp?.budgetMs ?? MINUTE)
+    const ms = hasFailed ? 50 : (followUp?.budgetMs ?? lengthOf(seed))
     if (followUp) followUps.push({ ...followUp, startMs })
     else seeds.push(seed)
-    const more = { test: testOf(seed), known, seconds: ms / 1000, ...(followUp && { followedUp: followUp.finding }) }
+    const more = { test: drawn(seed), known, seconds: ms / 1000, ...(followUp && { followedUp: followUp.finding }) }
     guide.note(
       hasFailed ? { cell: 0, seed, error: 'no engine' } : drawEntry(seed, findingsOf(seed, seeds.indexOf(seed)), more),
     )
@@ -117,9 +118,36 @@ describe('the seeds of an exploration', () => {
   })
 
   it('leave out what the machine cannot run, even at the start', () => {
-    expect(explored(3.5 * MINUTE, () => [], { isPossible: ({ workload }) => workload === 'watch' }).seeds).toEqual([
+    expect(explored(3.5 * MINUTE, () => [], { isPossible: (seed) => seed % 2 === 1 }).seeds).toEqual([
       1, 3, 5,
     ])
+  })
+
+  it('fill the budget although the first one was long', () => {
+    const lengthOf = (seed) => (seed === 0 ? 3.5 * MINUTE : 0.5 * MINUTE)
+    expect(explored(11 * MINUTE, () => [], { lengthOf }).nowMs).toBe(11 * MINUTE)
+  })
+
+  it('leave out one that would take more than a third of the budget, unless all would', () => {
+    const lengthOf = (seed) => (seed === 1 ? 5 * MINUTE : MINUTE)
+    expect(explored(11 * MINUTE, () => [], { lengthOf }).seeds).not.toContain(1)
+    expect(explored(11 * MINUTE, () => [], { lengthOf: () => 5 * MINUTE }).seeds).toHaveLength(2)
+  })
+
+  it.each([1, 2, 3])('of %i minutes each leave the time for a follow-up', (minutes) => {
+    const { followUps } = explored(11 * MINUTE, () => [finding('a')], { lengthOf: () => minutes * MINUTE })
+    expect(followUps).toHaveLength(1)
+  })
+
+  it('stop taking forms once the first two have reached nothing', () => {
+    const form = { ...TEST, form: 'survives:first-read' }
+    const ratingAfter = (...draws) => {
+      const guide = new ExplorationGuide({ scope: SCOPE, testOf: () => form, isPossible: () => true })
+      for (const [seed, more] of draws.entries()) guide.note(drawEntry(seed, [], { test: form, ...more }))
+      return guide.rate(9, 30 * MINUTE, 60 * MINUTE)
+    }
+    const missed = { doubt: UNDECIDED }
+    expect([ratingAfter(missed), ratingAfter(missed, {}), ratingAfter(missed, missed)]).toEqual(['good', 'good', 'poor'])
   })
 
   it('continue after two minutes of errors, but end early if no run ever worked', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { declaredBy } from '../../../../harness/contracts/declared-by.ts'
 import { scenarioFromOptions } from '../../../../harness/scenario/scenario-options.ts'
+import { whyOfUncovered } from '../../../../harness/suite/exploration/excuses.ts'
 import { occurrencesIn } from '../../../../harness/suite/exploration/occurrences.ts'
 import { eventsIn } from '../../../../harness/suite/exploration/seen-events.ts'
 import { etcd } from '../../../../systems/etcd/system.ts'
@@ -48,7 +49,10 @@ function found(changes, scenario = {}, system = etcd) {
   const { record, history } = losingRun([])
   const tested = { ...record.scenario, settings: { fsync: 'on', reads: 'linearizable' }, ...scenario }
   const base = { ...record, scenario: tested, declared: declaredBy({ system }, tested), verdict: 'valid', results: [] }
-  return occurrencesIn({ history, record: { ...base, ...changes } }, system)
+  const run = { ...base, ...changes }
+  const failing = run.crashes?.found.filter((each) => !each.isOfObservation && tested.failsOnCrash !== false) ?? []
+  const ofCrashes = failing.flatMap(({ name }) => doubting({ code: 'crash', name, sentence: 'it crashed' }).results)
+  return occurrencesIn({ history, record: { ...run, results: [...run.results, ...ofCrashes] } }, system)
 }
 const namesIn = (...run) => found(...run).map(({ name }) => name)
 
@@ -64,10 +68,11 @@ describe('the findings of one run', () => {
       { code: 'needed-restart', sentence: 'n2 hung' },
     )
     const all = found({ verdict: 'invalid', results: [...stuck.results, ...results], crashes: crashAt(5) })
-    expect(all.map(({ name }) => name)).toEqual(['lost-element', 'needed-restart', NAME])
+    expect(all.map(({ name }) => name)).toEqual(['lost-element', 'needed-restart', 'replica-behind', NAME])
     expect(all).toMatchObject([
       { group: 'any-loss' },
-      { rows: [{ text: 'n2 hung.' }, { text: 'n3 lags.' }] },
+      { rows: [{ text: 'n2 hung.' }] },
+      { rows: [{ text: 'n3 lags.' }] },
       { evidence: 'nodes/n1/server.log:7:\npanic: boom' },
     ])
   })
@@ -170,8 +175,12 @@ describe('the findings of one run', () => {
     expect(namesIn({ ...doubting(EXITED, DOWN), crashes, exits })).toEqual([DOWN.code, EXITED.code, NAME])
   })
 
-  it('do not include a silent system if ordeal itself stood still', () => {
-    expect(namesIn(doubting(DOWN, { code: 'busy-machine', sentence: 'ordeal stood still' }))).toEqual([])
+  it.each([
+    ['busy-machine', undefined],
+    ['disk-died', 'Ordeal was in trouble.'],
+  ])('list a silent system apart after %s, and an exit too unless ordeal only stood still', (code, ofExit) => {
+    const all = found(doubting(DOWN, EXITED, { code, sentence: 'Ordeal was in trouble' }))
+    expect(all.map(({ unspecified }) => unspecified)).toEqual(['Ordeal was in trouble.', ofExit])
   })
 
   it('list a silent system apart if the machine was overloaded, but not an exit', () => {
@@ -198,10 +207,18 @@ describe('a finding is unspecified', () => {
   const whyOf = (changes, ...rest) => found(changes, ...rest)[0].unspecified
 
   it('after a fault that no promise covers, but not before it, or after a promised one', () => {
-    const after = (type, seconds) => whyOf({ crashes: crashAt(10), faults: [faultOf(type, seconds)] })
+    const after = (type, seconds) => whyOf({ ...doubting(EXITED), exits: exitsAt(10), faults: [faultOf(type, seconds)] })
     expect(after('full-disk', 5)).toBe('The promises of etcd do not cover full-disk, which came before it.')
     expect(after('wipe', 5)).toContain('wipe')
     expect([after('full-disk', 15), after('power', 5), after('hold', 5)]).toEqual([undefined, undefined, undefined])
+  })
+
+  it('but never a crash, which counts until tries have shown that it needs such a fault', () => {
+    const [crash] = found({ crashes: crashAt(10), faults: [faultOf('clock', 5), faultOf('kill', 6)] })
+    expect([crash.unspecified, crash.uncovered]).toEqual([undefined, ['clock']])
+    const why = (hits, tries, misses) => whyOfUncovered(['clock'], { hits, tries }, misses, etcd)
+    expect(why(3, 3, 2)).toBe('The promises of etcd do not cover clock, without which it came in none of 2 tries.')
+    expect([why(3, 3, 1), why(1, 6, 6), why(0, 2, 30)]).toEqual([undefined, undefined, undefined])
   })
 
   it('if the system stayed down after such a fault, although a server had exited earlier', () => {
@@ -224,6 +241,7 @@ describe('a finding is unspecified', () => {
   it.each([
     ['kill', 1_000, expect.stringContaining('a replica that was away')],
     ['kill', 3_000, undefined],
+    ['packet', 1_000, expect.stringContaining('a replica that was away')],
     ['slow', 1_000, undefined],
   ])('only if the fault that the guarantee names was long enough (%s, %i ms)', (type, ms, why) => {
     const set = ['topic.cleanup.policy=compact', `topic.delete.retention.ms=${ms}`]
@@ -231,8 +249,18 @@ describe('a finding is unspecified', () => {
     expect(whyOf({ ...violating('aborted-read'), faults: [faultOf(type, 5)] }, scenario, kafka)).toEqual(why)
   })
 
+  it.each([
+    [8, expect.stringContaining('a replica that was away')],
+    [12, undefined],
+  ])('after two short faults only if the replica had no time between them (the second at %i s)', (seconds, why) => {
+    const set = ['topic.cleanup.policy=compact', 'topic.delete.retention.ms=3000']
+    const faults = [faultOf('kill', 5), faultOf('partition', seconds)]
+    const scenario = scenarioFromOptions({ system: 'kafka', set }, 1)
+    expect(whyOf({ ...violating('aborted-read'), faults }, scenario, kafka)).toEqual(why)
+  })
+
   it("by Raft's promises, if the system declares none", () => {
-    const after = (type) => whyOf({ crashes: crashAt(10), faults: [faultOf(type, 5)] }, {}, { ...etcd, promises: [] })
+    const after = (type) => whyOf({ ...doubting(DOWN), faults: [faultOf(type, 5)] }, {}, { ...etcd, promises: [] })
     expect([after('power'), after('wall-jump'), after('disk')]).toEqual([
       undefined,
       undefined,

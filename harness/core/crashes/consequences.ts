@@ -1,14 +1,35 @@
-/** Finds the further crashes and failures that come with a crash, so that an exploration lists them all as one finding. */
-import type { Crash } from '../../core/crash.ts'
-import type { Doubt } from '../../core/doubts/doubt.ts'
-import type { RunRecord } from '../../core/results/record.ts'
-import { EXITED } from '../../core/results/script-record.ts'
+/** Finds the further crashes and failures that come with a crash, so that they are all one finding. */
+import type { Crash } from '../crash.ts'
+import { type Doubt, doubtsOf, isFinding } from '../doubts/doubt.ts'
+import type { RunRecord } from '../results/record.ts'
+import { EXITED } from '../results/script-record.ts'
+
+/** The record of a run or of an attempt. Only a run has a main phase. */
+export type WithServers = Pick<RunRecord, 'results' | 'crashes' | 'exits'> & {
+  readonly timings?: { readonly startMs: number; readonly mainMs?: number }
+}
 
 /** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
 const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
 
+/** Returns the crashes that are more than the echo of an earlier one. */
+export function distinctCrashes({ crashes }: Pick<RunRecord, 'crashes'>): readonly Crash[] {
+  const found = crashes?.found ?? []
+  return found.filter((crash) => !found.some((earlier) => isPassedOn(earlier, crash)))
+}
+
+/** Returns the doubts that are findings of their own. Whoever accepts a crash need not accept every exit too. */
+export function distinctFindings(record: WithServers): readonly Doubt[] {
+  const crashes = distinctCrashes(record)
+  const echoes = (record.crashes?.found ?? []).filter((crash) => !crashes.includes(crash))
+  const ofCrashes = crashes.flatMap((crash) => failuresWith(crash, record))
+  return doubtsOf(record).filter(
+    (doubt) => isFinding(doubt) && !ofCrashes.includes(doubt) && !echoes.some(({ name }) => name === doubt.name),
+  )
+}
+
 /** In Erlang, an error also ends the linked processes and the application. Each of them reports it anew, and quotes its stack if it has one. */
-export function isPassedOn(earlier: Crash, later: Crash): boolean {
+function isPassedOn(earlier: Crash, later: Crash): boolean {
   const { error, first, counts, isOfObservation } = earlier
   const { node, lineNumber, timeNs = Number.NaN } = later.first
   const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
@@ -37,8 +58,10 @@ function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
 }
 
 /** Returns the failures of the servers that the crash has ended. A crash has a name that tells bugs apart, which these failures lack. */
-export function failuresWith(crash: Crash, failures: readonly Doubt[], record: RunRecord): readonly Doubt[] {
-  if (crash.isOfObservation || crash.isOfPattern) return []
+export function failuresWith(crash: Crash, record: WithServers): readonly Doubt[] {
+  const findings = doubtsOf(record).filter(isFinding)
+  // A crash that fails nothing must not take an exit with it.
+  if (crash.isOfPattern || !findings.some(({ name }) => name === crash.name)) return []
   const { error, counts, first, firstOnOthersNs = {} } = crash
   const isWithCrashOn = (failure: Doubt, node: string, timeNs = Number.NaN): boolean =>
     comesWith(failure, { node, timeNs, reports: counts[node] ?? 0 }, record)
@@ -49,13 +72,15 @@ export function failuresWith(crash: Crash, failures: readonly Doubt[], record: R
     const namesError = wordsOf(error.toLowerCase()).isSubsetOf(wordsOf(lines.join(' ').toLowerCase()))
     return failure.code === EXITED && namesError && isWithCrashOn(failure, node, firstOnOthersNs[node])
   }
-  return failures.filter((failure) => isWithCrashOn(failure, first.node, first.timeNs) || isFurtherExit(failure))
+  return findings
+    .filter(({ name }) => name === undefined)
+    .filter((failure) => isWithCrashOn(failure, first.node, first.timeNs) || isFurtherExit(failure))
 }
 
 type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }
 
 /** Returns true if the crash ended this node's server, and the failure names that node. Each exit from then on needs a report of the crash. */
-function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: RunRecord): boolean {
+function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: WithServers): boolean {
   const { exits = [], timings } = record
   const own = exits.filter((exit) => exit.node === node)
   const [next, ...later] = own.filter((exit) => exit.timeNs - timeNs >= EXIT_AFTER_NS.least)

@@ -1,0 +1,103 @@
+/** Says whether a finding of an exploration breaks a promise. A fault that no promise covers excuses nothing by merely coming first. */
+import { asSentence, counted, listed } from '../../../reports/format.ts'
+import { familyIn } from '../../../reports/suspects/fault-steps.ts'
+import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
+import { faultsUntil } from '../../../reports/suspects/suspect-faults.ts'
+import { chosenFileSystem } from '../../contracts/file-system.ts'
+import type { System } from '../../contracts/system.ts'
+import { doubtsOf } from '../../core/doubts/doubt.ts'
+import { INTERFERENCE } from '../../core/doubts/unjudged.ts'
+import type { Occurrence } from '../../core/results/exploration.ts'
+import { longestFaultMs } from '../../core/results/longest-fault.ts'
+import { mayComeFromOverload, overloadSentence } from '../../core/results/overload.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+import { EXITED } from '../../core/results/script-record.ts'
+import type { HitCount } from '../../core/results/shrunk-plan.ts'
+import type { FinishedRun } from '../../execute/finished-run.ts'
+import { periodOf } from '../../execute/shrink/suspects.ts'
+import { isUnpromised } from '../../scenario/promised-faults.ts'
+
+type Judged = Pick<FinishedRun, 'record' | 'history'>
+type Named = Pick<Occurrence, 'name' | 'kind'>
+type EarlierFault = { readonly fault: number; readonly type: string; readonly mayExcuse: boolean }
+type Circumstances = Pick<Occurrence, 'faultsBefore' | 'unspecified' | 'uncovered' | 'isAfterStrictLoss'>
+
+/** A replica needs about this long to reconnect and to catch up after a fault. */
+const CATCH_UP_MS = 2_000
+/** A crash is put down to an uncovered fault only if the misses without that fault are less likely than this to be luck. */
+const LUCK_MAX = 0.1
+
+export function circumstancesOf(finding: Named, run: Judged, system: System): Circumstances {
+  const { record } = run
+  const before = faultsBefore(finding, run)
+  const uncovered = uncoveredAmong(before, record, system)
+  // No fault allows a programming error, so a crash counts until tries have shown that it needs such a fault.
+  const isExcused = uncovered.length > 0 && finding.kind !== 'crash'
+  const unspecified =
+    whyOpen(finding, record, system) ??
+    (isExcused ? `${notCovered(uncovered, system)}, which came before it.` : whyDisturbed(finding, record))
+  return {
+    faultsBefore: before.length,
+    ...(unspecified && { unspecified }),
+    ...(uncovered.length > 0 && { uncovered }),
+    ...(hasStrictLoss(before, record, system) && { isAfterStrictLoss: true }),
+  }
+}
+
+/** Returns why a crash breaks no promise, if it came so often with its uncovered faults that `misses` without them are no luck. */
+export function whyOfUncovered(
+  uncovered: readonly string[],
+  { hits, tries }: HitCount,
+  misses: number,
+  system: System,
+): string | undefined {
+  if ((1 - hits / (tries + 1)) ** misses > LUCK_MAX) return undefined
+  return `${notCovered(uncovered, system)}, without which it came in none of ${counted(misses, 'try', 'tries')}.`
+}
+
+function notCovered(faults: readonly string[], { name, promises }: System): string {
+  return `${promises.length === 0 ? "Raft's promises" : `The promises of ${name}`} do not cover ${listed(faults)}`
+}
+
+/** Returns the faults that had begun when the finding was complete. */
+function faultsBefore({ name, kind }: Named, { record, history }: Judged): readonly EarlierFault[] {
+  const period =
+    kind === 'failure' ? periodOfDoubt(record, { code: name }) : periodOf(record, history, { name, kind, checker: '' })
+  // A server must not crash or exit because of what happens to a peer, whatever that is.
+  const own = kind === 'crash' || name === EXITED ? period.nodes : undefined
+  return faultsUntil(record, period.toNs).map(({ summary: { fault, type, nodes } }) => ({
+    fault,
+    type,
+    mayExcuse: own === undefined || nodes.some((node) => own.includes(node)),
+  }))
+}
+
+function uncoveredAmong(faults: readonly EarlierFault[], record: RunRecord, system: System): readonly string[] {
+  const promises = { rows: record.declared?.promises ?? [], all: system.promises }
+  const types = new Set(faults.filter(({ mayExcuse }) => mayExcuse).map(({ type }) => type))
+  return [...types].filter((type) => isUnpromised(familyIn(record, type) ?? { type }, promises))
+}
+
+/** Returns true if one of the faults cut the power of disks that keep only what POSIX promises. */
+function hasStrictLoss(faults: readonly EarlierFault[], { scenario, disks }: RunRecord, system: System): boolean {
+  if (chosenFileSystem(system, scenario.settings) !== 'posix') return false
+  return faults.some(({ fault }) => disks?.powerLosses?.some((loss) => loss.fault === fault))
+}
+
+/** Returns the reason if the system leaves open whether the broken guarantee holds. */
+function whyOpen({ name }: Named, { declared, faults }: RunRecord, system: System): string | undefined {
+  const open = declared?.promises?.find(({ promised, explains: { anomalies, after } = {} }) => {
+    const hasCause = after === undefined || longestFaultMs(faults, after.faults, CATCH_UP_MS) > after.ms
+    return promised === 'unspecified' && anomalies?.includes(name) && hasCause
+  })
+  return open && `${system.name} does not say whether this holds: “${open.guarantee}”.`
+}
+
+/** If ordeal itself was in trouble, a system that seemed slow or silent proves nothing. Mere load excuses no exit. */
+function whyDisturbed(finding: Named, record: RunRecord): string | undefined {
+  if (mayComeFromOverload(record, finding)) return asSentence(overloadSentence(record.overload ?? ''))
+  const trouble = doubtsOf(record).find(
+    ({ code }) => code in INTERFERENCE && (code !== 'busy-machine' || finding.name !== EXITED),
+  )
+  return finding.kind === 'failure' ? trouble && asSentence(trouble.sentence) : undefined
+}

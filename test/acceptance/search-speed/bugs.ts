@@ -1,0 +1,32 @@
+/** Says which bug each finding of the benchmark is. A row needs an upstream issue or a control, which docs/findings has. */
+
+/** A row has the releases, the names of the findings, and the bug. */
+const TRACED = [
+  [/^etcd/, /^(event-before-start|stale-progress)$/, 'etcd#20221'],
+  [/^etcd/, /^crash-failed-to-find-local-id/, 'etcd#21966'],
+  [/^etcd-3.5.12/, /^crash-.*nil-pointer-dereference-in-bbolt-tx-bucket/, 'etcd#18810'],
+  [/^rabbitmq/, /^crash-bad-return-from-state-function/, 'ra#649'],
+  [/^rabbitmq/, /^crash-badmatch-in-ra-log-meta-init/, 'rabbitmq-power.md: meta.dets'],
+  [/^rabbitmq/, /^crash-segment-writer-segment-write/, 'rabbitmq-power.md: a torn header'],
+  [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
+]
+
+/** Findings that need the rules of POSIX do not count. Those that break no promise count only if they are traced. */
+export function bugsAmong(subject, findings) {
+  const bugOf = ({ name }) => TRACED.find(([releases, names]) => releases.test(subject) && names.test(name))?.[2]
+  const byBug = Map.groupBy(
+    findings.filter(({ isAfterStrictLoss }) => !isAfterStrictLoss),
+    bugOf,
+  )
+  const untraced = (byBug.get(undefined) ?? []).filter((each) => !each.isUnspecified && !each.isOfObservation)
+  byBug.delete(undefined)
+  return {
+    bugs: [...byBug].map(([bug, same]) => ({
+      subject,
+      bug,
+      seconds: same[0].seconds,
+      by: [...new Set(same.map(({ by }) => by))],
+    })),
+    untraced: untraced.map(({ name, seed }) => `${subject}, seed ${seed}: ${name}`),
+  }
+}

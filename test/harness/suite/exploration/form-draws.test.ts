@@ -1,0 +1,41 @@
+import { describe, expect, it } from 'vitest'
+import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
+import { loadSearchSpace } from '../../../../harness/scenario/exploration/search-space.ts'
+import { formsOf, repeatForm, runForm } from '../../../../harness/suite/exploration/form-draws.ts'
+import { temporaryFolder } from '../../../support/ordeal-command.ts'
+
+const FORM = 'uncommitted-write-rolled-back:leader-alone'
+const formsFor = async (options) => formsOf(await loadSearchSpace(options))
+const simulated = (bug) => prepareAttempts([FORM], { system: 'raft-kv', set: [`bug=${bug}`] }, 1)[0]
+
+describe('the forms of an exploration', () => {
+  it('begin with those that catch the most on a black box', async () => {
+    const { early, others } = await formsFor({ system: 'consul' })
+    expect([early[0].spec.form, early.length, others.length > 5]).toEqual(['first-read', 10, true])
+  })
+
+  it('include no scenario that was written for a known bug', async () => {
+    const { others } = await formsFor({ system: 'etcd', version: '3.5.16', powerLoss: true })
+    expect(others.map(({ spec }) => spec.scenario)).toContain('power-loss-after-commit')
+    expect(others.filter(({ scenario }) => scenario.upstream !== undefined)).toEqual([])
+  })
+
+  it('are left out if the user has chosen the faults', async () => {
+    expect(await formsFor({ system: 'etcd', nemesis: 'kill' })).toEqual({ early: [], others: [], untested: [] })
+  })
+})
+
+describe('a form that is drawn', () => {
+  it('has no finding on a correct store, and counts its faults', async () => {
+    const { draw } = await runForm(simulated('none'), { out: temporaryFolder() }, {})
+    expect([draw.test.form, draw.findings, draw.doubt, draw.confirmed > 0]).toEqual([FORM, [], undefined, true])
+  })
+
+  it('has one finding for a broken guarantee, which its follow-up counts', async () => {
+    const form = simulated('no-conflict-truncation')
+    const { draw, folder } = await runForm(form, { out: temporaryFolder() }, {})
+    expect(draw.findings).toMatchObject([{ kind: 'anomaly', rows: [{ label: 'promised' }, { label: 'found' }, {}] }])
+    const followUp = await repeatForm(form, { name: draw.findings[0].name, folder, budgetMs: 60_000 }, {})
+    expect(followUp).toEqual({ tries: 3, hits: 3 })
+  })
+})
