@@ -14,6 +14,8 @@ export type Variations = {
   readonly settings?: ValueChoices | undefined
   /** These settings make snapshots, segment rolls and the like frequent. Every seed sets all of them. */
   readonly thresholds?: ValueChoices | undefined
+  /** These settings give the shortest timeouts with which the system works. Every storm of short faults sets all of them. */
+  readonly timeouts?: ValueChoices | undefined
   /** Every seed sets each of these variables of a compose file. */
   readonly variables?: ValueChoices | undefined
   /** Some draws keep a node away for this many seconds, since the others may drop what it lacks only by a fixed timer. */
@@ -32,6 +34,7 @@ export const variationsSchema = v.strictObject({
   nodes: v.optional(listOf(v.pipe(v.number(), v.integer(), v.minValue(1)))),
   settings: choices,
   thresholds: choices,
+  timeouts: choices,
   variables: choices,
   absenceSeconds: v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(120))),
   events: v.optional(v.record(text, logPatternSchema)),

@@ -17,6 +17,7 @@ import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem, RunChoices } from '../contracts/container-system.ts'
 import type { Settings } from '../contracts/options.ts'
 import { isLocal } from '../contracts/system.ts'
+import { until } from '../contracts/until.ts'
 import type { Workload } from '../contracts/workload.ts'
 import { PluginError } from '../core/errors.ts'
 import { EVENTUALLY } from '../core/eventually.ts'
@@ -44,6 +45,8 @@ const STATEMENT_KEY = 2 ** 31 - 1
  * process.
  */
 const DEADLINE_MS = 2_000
+/** All nodes refuse requests during an election, so a workload is given up only after this long. */
+const THROUGH_ELECTION = { withinMs: 8_000, everyMs: 500 }
 const HINT = 'See docs/reference/checking-a-client.md. `ordeal client-check` tests the client alone.'
 const ONE_ADDRESS =
   'Does the client connect to the address in ORDEAL_TARGET? To call a second service, name it in --port SERVICE:PORT,... and use ORDEAL_TARGET_SERVICE.'
@@ -95,8 +98,12 @@ export async function whyNotServed(
   if (trial === undefined) return undefined
   try {
     await askInTurn(cluster, nodes, [trial.read], schema)
-    const { isRefused, doubt } = await askInTurn(cluster, nodes, [trial.write, trial.read], schema)
-    return isRefused && doubt
+    let found: Finding = {}
+    await until(THROUGH_ELECTION, async () => {
+      found = await askInTurn(cluster, nodes, [trial.write, trial.read], schema)
+      return !found.isRefused
+    })
+    return found.isRefused && found.doubt
   } catch (error) {
     if (error instanceof PluginError) return error.message
     throw error

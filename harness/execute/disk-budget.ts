@@ -65,9 +65,9 @@ export class DiskBudget {
     this.#cost = { ...USUAL_COST, ...run.workload.cost }
   }
 
-  /** Returns false if the run may need more memory than there is. */
+  /** Returns false if the run alone may need more memory than there is. */
   fitsMemory(): boolean {
-    return this.#shortage(this.#needsAfter(this.#run.scenario.timeMs, heapUsed()), Infinity) === undefined
+    return this.#shortage(this.#needsAfter(this.#run.scenario.timeMs, 0), Infinity) === undefined
   }
 
   /** Returns a warning if the run may not fit, and a note if it is merely large. */

@@ -35,8 +35,8 @@ type OfRunAndCell = {
   /** `--nemesis`: kill:leader,pause or ./plan.yaml, risks, all, none; see `ordeal list nemeses` (default: kill,partition, from 30s also kill:all
    * if servers keep data; one container: kill,pause; local processes and --servers with --kill: kill) */
   readonly nemesis?: NemesisName | PlanValue | readonly (NemesisName | PlanValue)[]
-  /** `--intensity`: calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal) */
-  readonly intensity?: 'calm' | 'normal' | 'harsh' | (string & {})
+  /** `--intensity`: calm, normal, harsh or storm: rotate through random subsets of the faults (default with several faults: normal) */
+  readonly intensity?: 'calm' | 'normal' | 'harsh' | 'storm' | (string & {})
   /** `--beyond-promises`: with --nemesis all: also faults that the system does not claim to tolerate */
   readonly beyondPromises?: boolean
   /** `--fault-time`: how long each random fault lasts: 15s, 10s..20s (default: 3s..6s, and on the leader until another node leads) */
@@ -174,8 +174,6 @@ type OfGuarantee = {
   readonly compose?: string
   /** scenario to run: NAME, NAME:FORM, a file, or all for all guarantees */
   readonly scenario: ScenarioName
-  /** `--repeat`: attempts of each form (default: 1) */
-  readonly repeat?: number
   /** `--seed`: seed of the first simulated attempt; the next ones count up (default: 1) */
   readonly seed?: number
   /** `--expect`: pass only if the worst verdict is this: valid, unknown, invalid[:FACT or ANOMALY] */
@@ -186,6 +184,8 @@ type OfGuarantee = {
   readonly known?: { readonly [name: string]: string }
   /** `--stop-on-violation`: run no further form after the first violation */
   readonly stopOnViolation?: boolean
+  /** `--repeat`: attempts of each form (default: 1) */
+  readonly repeat?: number
   /** `--out`: where attempts are kept */
   readonly out?: string
 }

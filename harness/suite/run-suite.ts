@@ -105,8 +105,10 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     if (!onEntry) announce(label, attempt, seen, execution, observer)
   }
   const unfit = await prepareCells(scheduler, execution, imagesOf, observer)
+  // The trial of an exploration uses its budget. Any other first run is due however little budget there is.
+  const firstMs = unfit.size > 0 ? budget.nowMs : spentMs
   try {
-    for (let turn = scheduler.next(unfit.size > 0 ? budget.nowMs : spentMs); turn !== undefined || running.size > 0; ) {
+    for (let turn = scheduler.next(firstMs); turn !== undefined || running.size > 0; ) {
       if (turn === undefined) await firstOf(running.values(), running.size < scheduler.jobs)
       else running.set(turn, take(turn))
       turn = budget.isSpent ? undefined : scheduler.next(budget.nowMs)

@@ -72,7 +72,7 @@ export type Guide = {
 export type Exploring = {
   readonly scope: ExplorationScope
   readonly guide: Guide
-  /** Tries the workloads below `out`, and resolves with those that the guide will skip. It rejects only if it is aborted. */
+  /** Tries the workloads below `out`, and resolves with those that the guide will skip. If no cluster starts, it skips none. */
   learn(out: string, observer: Observer): Promise<ExplorationScope['untested']>
   /** Resolves with the run of the order, to which it has added the follow-up. */
   followUp(order: FollowUpOrder, context: CellContext): Promise<CellRun>

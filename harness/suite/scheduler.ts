@@ -201,14 +201,14 @@ export class Scheduler {
     const followUp = guide.nextFollowUp(leftMs, budgetMs)
     if (followUp !== undefined) return { seed: followUp.run.seed, errors: 0, followUp }
     // Until a draw has had a verdict, an impossible one is better than none, since its error says what is wrong.
-    const isDesperate = progress.verdicts + progress.running === 0
+    const hasNoVerdictYet = progress.verdicts + progress.running === 0
     const rated: { seed: number; rating: string }[] = []
     while (rated.length < CANDIDATES_MAX && rated.at(-1)?.rating !== 'good') {
       const seed = this.#draw(progress)
       rated.push({ seed, rating: guide.rate(seed, leftMs, budgetMs) })
     }
     const best = (wanted: string) => rated.find(({ rating }) => rating === wanted)
-    const { seed } = best('good') ?? best('poor') ?? (isDesperate ? rated[0] : undefined) ?? {}
+    const { seed } = best('good') ?? best('poor') ?? (hasNoVerdictYet ? rated[0] : undefined) ?? {}
     return seed === undefined ? undefined : { seed, errors: 0 }
   }
 

@@ -4,9 +4,9 @@ import type { Variations } from '../../harness/core/variations.ts'
 export const explore: Variations = {
   // Only `watch` compacts and defragments.
   workloads: ['register', 'register', 'set', 'append', 'rw-register', 'watch', 'watch', 'watch', 'leadership', 'lease'],
-  settings: { 'backend-commits': ['rare'], ballast: ['off', 'on'] },
+  settings: { elections: ['fast', 'fast', 'slow'], 'backend-commits': ['rare'], ballast: ['off', 'on'] },
+  timeouts: { elections: ['fast'] },
   thresholds: {
-    elections: ['fast', 'fast', 'fast', 'fast', 'default', 'slow'],
     snapshots: ['often', 'constantly'],
     compaction: ['default', 'slow'],
     'watch-progress': ['default', 'often'],

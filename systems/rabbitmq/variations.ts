@@ -14,6 +14,7 @@ export const explore: Variations = {
   ],
   nodes: [3, 3, 3, 3, 3, 5],
   settings: { metadata: ['khepri', 'mnesia'], 'net-ticktime': [5], 'dead-letter': ['on'] },
+  timeouts: { 'net-ticktime': [5] },
   thresholds: {
     'raft-log': ['debug'],
     'wal-bytes': [131_072, 1_048_576],

@@ -1,8 +1,9 @@
 /** Says what a run has found, and whether another run shows the same. Suites, explorations and the commands that repeat a failure share this. */
 import { CRASH } from '../crash.ts'
-import { distinctCrashes, distinctFindings, type WithServers } from '../crashes/consequences.ts'
+import { distinctCrashes } from '../crashes/echoes.ts'
 import { type Doubt, doubtsOf, isFinding, nameOfDoubt } from '../doubts/doubt.ts'
 import { type Anomaly, type FailedAssertion, type Naming, namesOf, namingOf } from '../verdict.ts'
+import { distinctFindings, type WithServers } from './after-crash.ts'
 import { ANY_LOSS, groupedAnomaly } from './anomaly-groups.ts'
 import { SERVERS } from './exits.ts'
 import { byRank, consequencesOfLoss, leadAnomaly, leadingResults, namingAnomaly } from './lead-anomaly.ts'
@@ -44,7 +45,7 @@ export function failuresOf(record: Judged): readonly Doubt[] {
   return [...distinctFindings(record), ...stallOfSweep(record)]
 }
 
-/** A sweep restarts a cluster that stands still, so that it may well work at the end. A written plan would leave it down. */
+/** A sweep restarts a cluster that stands still, so that it may well work at the end. Its stall is a finding all the same. */
 function stallOfSweep(record: Judged): readonly Doubt[] {
   const doubts = doubtsOf(record)
   const isStuck = sweepIn(record)?.ended === 'stuck' && Object.keys(record.faults ?? {}).length > 0

@@ -1,9 +1,10 @@
 /** Decides what `known` excuses, for suites, single runs, attempts and `cluster()` alike. */
-import { distinctFindings } from '../crashes/consequences.ts'
+
 import { doubtsOf, FINDING_CODES, isFinding, isFindingName, nameOfDoubt } from '../doubts/doubt.ts'
 import { unknownName } from '../nearest.ts'
 import type { Expectation } from '../scenario.ts'
 import type { Anomaly } from '../verdict.ts'
+import { distinctFindings } from './after-crash.ts'
 import type { Grouped } from './anomaly-groups.ts'
 import { brokenIn, unexpectedIn } from './expectation.ts'
 import { type CheckedRecord, openQuestions } from './open-questions.ts'

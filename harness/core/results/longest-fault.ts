@@ -2,22 +2,30 @@
 import type { FaultSummary } from './record.ts'
 
 /**
- * Returns how long the longest fault of these families lasted. One that was never healed has no end. Faults that are less than
- * `gapMs` apart count as one, since a node may not have caught up between them.
+ * Returns how long the longest fault of these families lasted. One that was never healed has no end. Faults of one node that are less
+ * than `gapMs` apart count as one, since the node may not have caught up between them.
  */
 export function longestFaultMs(
   faults: readonly FaultSummary[],
   families: readonly string[],
   gapMs = -Infinity,
 ): number {
-  let [longestNs, fromNs, toNs] = [0, 0, -Infinity]
-  for (const { type, phases } of faults) {
+  const absences = new Map<string, { readonly fromNs: number; readonly toNs: number }>()
+  let longestNs = 0
+  for (const { type, nodes, phases } of faults) {
     const { applied, healed = Infinity } = phases
     if (applied === undefined || !families.includes(type)) continue
-    const isJoined = applied - toNs < gapMs * 1e6
-    fromNs = isJoined ? fromNs : applied
-    toNs = isJoined ? Math.max(toNs, healed) : healed
-    longestNs = Math.max(longestNs, toNs - fromNs)
+    longestNs = Math.max(longestNs, healed - applied)
+    for (const node of nodes) {
+      const last = absences.get(node)
+      const isJoined = last !== undefined && applied - last.toNs < gapMs * 1e6
+      const absence = {
+        fromNs: isJoined ? last.fromNs : applied,
+        toNs: isJoined ? Math.max(last.toNs, healed) : healed,
+      }
+      absences.set(node, absence)
+      longestNs = Math.max(longestNs, absence.toNs - absence.fromNs)
+    }
   }
   return longestNs / 1e6
 }

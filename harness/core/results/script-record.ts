@@ -192,6 +192,8 @@ export type ScriptRecord = Retrying & {
   readonly divergence?: 'cured-by-restart' | 'survives-restart'
   /** The exits of servers that ordeal did not kill. */
   readonly exits?: readonly ExitRecord[]
+  /** A clause that says how the machine was overloaded, if it was. */
+  readonly overload?: string
   /** The crash reports in the logs of real servers. */
   readonly crashes?: Crashes
   /** A sentence for each check of the servers that was not possible. */

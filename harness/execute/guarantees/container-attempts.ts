@@ -23,6 +23,7 @@ import { judgeStoredAttempt } from '../../run/attempt/judge-stored-attempt.ts'
 import { tearDown } from '../../run/run-scenario.ts'
 import { RunStore } from '../../run/store/store.ts'
 import { CONTAINER_PORTS } from '../../runtime/docker/port-names.ts'
+import { overloadText } from '../../runtime/host/busy-share.ts'
 import { runPrefix } from '../../runtime/start.ts'
 import { tryWhatIsNeeded } from '../../scenario/possible-families.ts'
 import { testOf } from '../ci-variables.ts'
@@ -123,7 +124,8 @@ async function tryOnce(prepared: RealAttempt, out: string, observer: Observer): 
   // 3. Make the record from the stored files, as `ordeal check` does.
   onStep('judging')
   const { record: judged, history } = judgeStoredAttempt(store.directory, { scenario, system }, system.raftLog)
-  const record = withQuotes(store.directory, judged, history)
+  const overload = overloadText()
+  const record = withQuotes(store.directory, { ...judged, ...(overload && { overload }) }, history)
   warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history, commandOfPages()), observer)
   // A form that fails for another reason would not mention this, and the user would take the elections for checked.
   const unchecked = record.results.find(({ checker, verdict }) => checker === 'terms' && verdict === 'unknown')

@@ -45,13 +45,14 @@ const SHORTEST_SWEEP_MS = 150_000
 
 const NEEDING_DISKS = [FILE_POINTS, FILE_POINTS_ERROR, AIMED_POWER, LOG_POINTS_POWER]
 
-export function drawTest(space: SearchSpace, seed: number, turn: RandomTurn): Drawn {
+/** A test that `stops` ends its main phase at its first violation, if a checker of its workload can see one that early. */
+export function drawTest(space: SearchSpace, seed: number, turn: RandomTurn, stops = true): Drawn {
   const random = Random.stream(seed, 'exploration')
   const start = startOf(space, seed)
   const sized = withLoad(start, space, random.stream('load'))
-  const configured = withSettings(sized, space, random.stream('settings'))
+  const configured = withSettings(sized, space, turn, random.stream('settings'))
   const faulty = withFaults(configured, space, turn, random.stream('faults'))
-  const draft = faulty.with({ stopOnViolation: true }) ?? faulty
+  const draft = (stops && faulty.with({ stopOnViolation: true })) || faulty
   const env = assignmentsDrawn(space.variations.variables, random.stream('variables')).filter(
     (each) => !space.fixed.options.env?.some((given) => given.startsWith(each.replace(/=.*/s, '='))),
   )
@@ -86,11 +87,12 @@ function withLoad(start: Draft, { sizes }: SearchSpace, random: Random): Draft {
   return changes.reduce((draft, change) => draft.with(change) ?? draft, start)
 }
 
-function withSettings(start: Draft, { variations }: SearchSpace, random: Random): Draft {
+function withSettings(start: Draft, { variations }: SearchSpace, { pace }: RandomTurn, random: Random): Draft {
   const settings = assignmentsDrawn(variations.settings, random).filter(() => random.integer(1, 3) === 1)
   const ofWorkload = (assignment: string) =>
     start.drawn.set?.some((each) => each.startsWith(assignment.replace(/=.*/s, '=')))
-  return [...assignmentsDrawn(variations.thresholds, random), ...settings]
+  const timeouts = pace === 'storm' ? assignmentsDrawn(variations.timeouts, random) : []
+  return [...assignmentsDrawn(variations.thresholds, random), ...settings, ...timeouts]
     .filter((assignment) => !ofWorkload(assignment) && !start.has(assignment))
     .reduce((draft, assignment) => draft.withSetting(assignment) ?? draft, start)
 }
@@ -121,9 +123,9 @@ function withFaults(start: Draft, space: SearchSpace, { plans = [], pace }: Rand
   const draft = withFamilies(start.with({ time }) ?? start, space, random)
   const { intensity, faultTime } = draft.options
   if (intensity !== undefined || faultTime !== undefined) return draft
+  if (pace === 'storm') return draft.with({ intensity: 'storm' }) ?? draft
   // Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts.
-  const paces: Record<string, readonly ScenarioOptions[]> = { storm: [{ intensity: 'storm' }], long: [longFaults(paceMs, space)] }
-  return draft.with(random.pick(paces[pace ?? ''] ?? USUAL_PACES)) ?? draft
+  return draft.with(pace === 'long' ? longFaults(paceMs, space) : random.pick(USUAL_PACES)) ?? draft
 }
 
 function withPlan(start: Draft, plan: ScenarioOptions, space: SearchSpace): Draft | undefined {

@@ -47,14 +47,14 @@ export function scopeOf(space: SearchSpace): ExplorationScope {
 /** A declared setting may not exist in this version, may be misspelled, or may belong to servers that ordeal does not configure. */
 function unusableSettings({
   starts,
-  variations: { settings, thresholds },
+  variations: { settings, thresholds, timeouts },
   fixed,
 }: SearchSpace): ExplorationScope['untested'] {
   const given = new Set((fixed.options.set ?? []).map((assignment) => assignment.replace(/=.*/s, '')))
   const inForce = new Set(
     starts.flatMap(({ run }) => Object.entries(run.scenario.settings).map((each) => each.join('='))),
   )
-  const unusable = Object.entries({ ...thresholds, ...settings })
+  const unusable = Object.entries({ ...timeouts, ...thresholds, ...settings })
     .filter(([name]) => !given.has(name))
     .flatMap(([name, values]) => [...new Set(values)].map((value) => ({ name, assignment: `${name}=${value}` })))
     .filter(({ assignment }) => !inForce.has(assignment))

@@ -55,7 +55,7 @@ export async function loadSearchSpace({ powerLoss, upgradeTo, ...typed }: Scenar
   return {
     preparer,
     fixed,
-    variations: hasFiles ? { ...declared, settings: {} } : declared,
+    variations: hasFiles ? { ...declared, settings: {}, timeouts: {} } : declared,
     starts,
     sizes:
       hasFiles || running !== undefined ? [] : (declared.nodes ?? (run.nodes === USUAL_SIZES[0] ? USUAL_SIZES : [])),

@@ -8,12 +8,12 @@ import { FILE_POINTS, FILE_POINTS_ERROR, LOG_POINTS, LOG_POINTS_POWER } from '..
 /** A turn takes the first of its `plans` that is possible, and otherwise draws families of faults. A storm has many short faults. */
 export type RandomTurn = { readonly plans?: readonly string[]; readonly pace?: 'storm' | 'long' }
 
-export type Turn<Form> = RandomTurn | { readonly form: Form }
+export type SeedTurn<Form> = RandomTurn | { readonly form: Form }
 
 /** The forms of `ordeal guarantees`. The `early` ones are known to catch the most mistakes in the least time. */
 export type FormsToDraw<Form> = { readonly early: readonly Form[]; readonly others: readonly Form[] }
 
-/** The cycle and the round have prime lengths, so that a shard, which takes every nth seed, passes through all of them. */
+/** The cycle has a prime length, as each round of turns in it does, so that a shard, which takes every nth seed, passes through all of them. */
 const CYCLE = 101
 const STORM: RandomTurn = { pace: 'storm' }
 const FORMS_BETWEEN_STORMS = 3
@@ -23,12 +23,12 @@ export function firstOfCycle(seed: number): number {
   return seed - (seed % CYCLE)
 }
 
-export function turnOf<Form>(seed: number, { early, others }: FormsToDraw<Form>): Turn<Form> {
-  const turns = early.flatMap((form, i): Turn<Form>[] =>
+export function turnOf<Form>(seed: number, { early, others }: FormsToDraw<Form>): SeedTurn<Form> {
+  const turns = early.flatMap((form, i): SeedTurn<Form>[] =>
     i % FORMS_BETWEEN_STORMS === 0 ? [STORM, { form }] : [{ form }],
   )
   const waiting = [...others]
-  const nextForm = (): Turn<Form> => (waiting.length === 0 ? STORM : { form: waiting.shift() as Form })
+  const nextForm = (): SeedTurn<Form> => (waiting.length === 0 ? STORM : { form: waiting.shift() as Form })
   for (let round = 0; turns.length < CYCLE; round++) {
     const isEven = round % 2 === 0
     turns.push(
@@ -47,5 +47,5 @@ export function turnOf<Form>(seed: number, { early, others }: FormsToDraw<Form>)
       { plans: isEven ? [LOG_POINTS] : [LOG_POINTS_POWER, LOG_POINTS] },
     )
   }
-  return turns[seed % CYCLE] as Turn<Form>
+  return turns[seed % CYCLE] as SeedTurn<Form>
 }

@@ -15,59 +15,41 @@ import type { Observer } from '../../execute/observer.ts'
 import { getImages } from '../../execute/prepare-cluster.ts'
 import { executeKeepingViolation } from '../../execute/recorded-before-error.ts'
 import { withReports } from '../../execute/write-reports.ts'
-import { demandsOf } from '../../plugins/demands.ts'
-import { type Drawn, drawTest, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
+import { type Drawn, LONGEST_TEST_MS, SHORTEST_TEST_MS } from '../../scenario/exploration/draw-test.ts'
 import { refusedFaults } from '../../scenario/exploration/refused-faults.ts'
-import { scopeOf, subjectOf } from '../../scenario/exploration/scope.ts'
-import { loadSearchSpace, type SearchSpace } from '../../scenario/exploration/search-space.ts'
-import { turnOf } from '../../scenario/exploration/turns.ts'
+import { subjectOf } from '../../scenario/exploration/scope.ts'
+import type { SearchSpace } from '../../scenario/exploration/search-space.ts'
 import { loadRunPreparer } from '../../scenario/prepare-run.ts'
 import { identityOf, identityOfRun } from '../cell-identity.ts'
-import { asTypedCell } from '../cell-options.ts'
 import type { Cell } from '../cells.ts'
 import { assertionsOf, type CellRun } from '../judged-run.ts'
 import { figuresOfRun } from '../run-figures.ts'
 import type { CellContext, CellRunner, FollowUpOrder } from '../runner-contract.ts'
 import { unfitWorkloads } from './fitting-workloads.ts'
 import { type Followed, FollowUpOfFinding } from './follow-up.ts'
-import { formsOf, repeatForm, runForm, testOfForm } from './form-draws.ts'
+import { repeatForm, runForm } from './form-draws.ts'
 import { ExplorationGuide } from './guide.ts'
-import { failsExploration, type Judging, judgedDraw } from './judged-draw.ts'
+import { failsExploration, judgedDraw } from './judged-draw.ts'
 import { measuredIn } from './measured-draw.ts'
 import { occurrencesIn } from './occurrences.ts'
+import { type Draw, type DrawnSearch, searchOf } from './search.ts'
 import { eventsIn } from './seen-events.ts'
-
-/** What a seed stands for. */
-type Draw = Drawn | { readonly test: DrawnTest; readonly form: PreparedAttempt }
-
-type Search = Judging & { readonly space: SearchSpace; drawOf(seed: number): Draw }
 
 /** Each exploration learns for itself what the machine lacks, so none shares its preparation with another. */
 let explorations = 0
 
 /** Checks every option, but needs no engine. Rejects with UsageError or PluginError. */
-export async function drawRunner({ explore: _, failOnUnspecified, ...options }: Cell['options']): Promise<CellRunner> {
-  const space = await loadSearchSpace(asTypedCell(options))
+export async function drawRunner(options: Cell['options']): Promise<CellRunner> {
+  const search = await searchOf(options)
+  const { space, scope, drawOf } = search
   const { system, code } = space.preparer
   const { scenario } = space.starts[0].run
-  const forms = await formsOf(space)
-  const drawable = scopeOf(space)
-  const scope: ExplorationScope = {
-    ...drawable,
-    untested: [...drawable.untested, ...forms.untested],
-    ...(failOnUnspecified && { failsOnUnspecified: true }),
-    ...(demandsOf(scenario).length > 0 && { needsTrust: true }),
-  }
-  const drawOf = (seed: number): Draw => {
-    const turn = turnOf(seed, forms)
-    return 'form' in turn ? { ...turn, test: testOfForm(turn.form) } : drawTest(space, seed, turn)
-  }
-  const search = { scope, known: options.known, space, drawOf }
   const impossible = new Set<string>()
   const guide = new ExplorationGuide({
     ...search,
     testOf: (seed) => drawOf(seed).test,
-    isPossible: (seed) => isPossible(drawOf(seed), impossible),
+    isPossible: (seed) => isPossible(drawOf(seed).test, impossible),
+    lacksMemory: (seed) => lacksMemory(drawOf(seed)),
   })
   const hasOwnTime = options.time !== undefined
   return {
@@ -93,11 +75,12 @@ export async function drawRunner({ explore: _, failOnUnspecified, ...options }: 
 }
 
 /** `impossible` has the faults, versions and workloads that cannot be had. */
-function isPossible(draw: Draw, impossible: ReadonlySet<string>): boolean {
-  if ('form' in draw) return true
-  const { faults, upgradeTo = '', workload } = draw.test
-  const isLacking = [...faults, upgradeTo, `workload ${workload}`].some((each) => impossible.has(each))
-  return !isLacking && new DiskBudget(draw.run, '.').fitsMemory()
+function isPossible({ faults, upgradeTo = '', workload, form }: DrawnTest, impossible: ReadonlySet<string>): boolean {
+  return form !== undefined || ![...faults, upgradeTo, `workload ${workload}`].some((each) => impossible.has(each))
+}
+
+function lacksMemory(draw: Draw): boolean {
+  return 'run' in draw && !new DiskBudget(draw.run, '.').fitsMemory()
 }
 
 async function learnWhatFits(
@@ -139,13 +122,13 @@ async function prepareMachine(space: SearchSpace, impossible: Set<string>, obser
   return images
 }
 
-function runDraw(search: Search, seed: number, context: CellContext): Promise<CellRun> {
+function runDraw(search: DrawnSearch, seed: number, context: CellContext): Promise<CellRun> {
   const draw = search.drawOf(seed)
   return 'form' in draw ? runDrawnForm(search, seed, draw.form, context) : runRandomTest(search, seed, draw, context)
 }
 
 async function runDrawnForm(
-  search: Search,
+  search: DrawnSearch,
   seed: number,
   form: PreparedAttempt,
   context: CellContext,
@@ -159,7 +142,7 @@ async function runDrawnForm(
 }
 
 async function runRandomTest(
-  search: Search,
+  search: DrawnSearch,
   seed: number,
   { options, test }: Drawn,
   context: CellContext,
@@ -199,7 +182,7 @@ function recordOfDraw(finished: FinishedRun, test: DrawnTest, { preparer, variat
 }
 
 async function runFollowUp(
-  search: Search,
+  search: DrawnSearch,
   { run, finding: name, budgetMs, found }: FollowUpOrder,
   { out, root: _, keeps: __, ...context }: CellContext,
 ): Promise<CellRun> {

@@ -11,8 +11,8 @@ import type { Occurrence } from '../../core/results/exploration.ts'
 import { longestFaultMs } from '../../core/results/longest-fault.ts'
 import { mayComeFromOverload, overloadSentence } from '../../core/results/overload.ts'
 import type { RunRecord } from '../../core/results/record.ts'
-import { EXITED } from '../../core/results/script-record.ts'
-import type { HitCount } from '../../core/results/shrunk-plan.ts'
+import { EXITED, type ScriptRecord } from '../../core/results/script-record.ts'
+import type { ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import { periodOf } from '../../execute/shrink/suspects.ts'
 import { isUnpromised } from '../../scenario/promised-faults.ts'
@@ -34,7 +34,7 @@ export function circumstancesOf(finding: Named, run: Judged, system: System): Ci
   // No fault allows a programming error, so a crash counts until tries have shown that it needs such a fault.
   const isExcused = uncovered.length > 0 && finding.kind !== 'crash'
   const unspecified =
-    whyOpen(finding, record, system) ??
+    whyOpen(finding, record, record.faults, system) ??
     (isExcused ? `${notCovered(uncovered, system)}, which came before it.` : whyDisturbed(finding, record))
   return {
     faultsBefore: before.length,
@@ -44,15 +44,25 @@ export function circumstancesOf(finding: Named, run: Judged, system: System): Ci
   }
 }
 
-/** Returns why a crash breaks no promise, if it came so often with its uncovered faults that `misses` without them are no luck. */
+/** Only ordeal's own trouble and the system's list of guarantees can excuse what a form has found, since its faults are all promised. */
+export function whyOfAttempt(finding: Named, record: ScriptRecord, system: System): string | undefined {
+  return whyOpen(finding, record, [], system) ?? whyDisturbed(finding, record)
+}
+
+/** Returns why a crash breaks no promise, if its smallest plan missed it too often for luck when an uncovered fault was left out. */
 export function whyOfUncovered(
   uncovered: readonly string[],
-  { hits, tries }: HitCount,
-  misses: number,
+  { runs, counts }: Pick<ShrunkPlan, 'runs' | 'counts'>,
   system: System,
 ): string | undefined {
-  if ((1 - hits / (tries + 1)) ** misses > LUCK_MAX) return undefined
-  return `${notCovered(uncovered, system)}, without which it came in none of ${counted(misses, 'try', 'tries')}.`
+  const missRate = 1 - runs.hits / (runs.tries + 1)
+  for (const { kind, text, without } of counts.parts) {
+    // The text of a fault begins with its family.
+    const family = uncovered.find((type) => kind === 'fault' && text.startsWith(`${type} `))
+    if (family !== undefined && without.hits === 0 && missRate ** without.tries <= LUCK_MAX)
+      return `${notCovered([family], system)}, without which it came in none of ${counted(without.tries, 'try', 'tries')}.`
+  }
+  return undefined
 }
 
 function notCovered(faults: readonly string[], { name, promises }: System): string {
@@ -85,7 +95,12 @@ function hasStrictLoss(faults: readonly EarlierFault[], { scenario, disks }: Run
 }
 
 /** Returns the reason if the system leaves open whether the broken guarantee holds. */
-function whyOpen({ name }: Named, { declared, faults }: RunRecord, system: System): string | undefined {
+function whyOpen(
+  { name }: Named,
+  { declared }: Pick<RunRecord, 'declared'>,
+  faults: RunRecord['faults'],
+  system: System,
+): string | undefined {
   const open = declared?.promises?.find(({ promised, explains: { anomalies, after } = {} }) => {
     const hasCause = after === undefined || longestFaultMs(faults, after.faults, CATCH_UP_MS) > after.ms
     return promised === 'unspecified' && anomalies?.includes(name) && hasCause
@@ -94,7 +109,7 @@ function whyOpen({ name }: Named, { declared, faults }: RunRecord, system: Syste
 }
 
 /** If ordeal itself was in trouble, a system that seemed slow or silent proves nothing. Mere load excuses no exit. */
-function whyDisturbed(finding: Named, record: RunRecord): string | undefined {
+function whyDisturbed(finding: Named, record: Pick<RunRecord, 'overload' | 'results'>): string | undefined {
   if (mayComeFromOverload(record, finding)) return asSentence(overloadSentence(record.overload ?? ''))
   const trouble = doubtsOf(record).find(
     ({ code }) => code in INTERFERENCE && (code !== 'busy-machine' || finding.name !== EXITED),

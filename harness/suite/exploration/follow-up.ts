@@ -7,8 +7,7 @@ import type { System } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { type FollowUp, labelOf, type Occurrence, shownIn } from '../../core/results/exploration.ts'
-import type { RunRecord } from '../../core/results/record.ts'
-import type { HitCount, ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
+import type { ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { errorForReport } from '../../execute/error-text.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -45,8 +44,6 @@ export class FollowUpOfFinding {
   readonly #folder: string
   readonly #others = new Map<string, Occurrence>()
   #tries = 0
-  /** The fault families of each try that did not show the finding. */
-  readonly #misses: ReadonlySet<string>[] = []
   #best: ShrunkPlan | undefined
 
   constructor(finding: Occurrence, draw: FollowedDraw) {
@@ -102,7 +99,6 @@ export class FollowUpOfFinding {
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
     const { uncovered: __, unspecified: ___, ...promised } = this.#finding
     if (again !== undefined && !again.uncovered && !again.unspecified) this.#finding = promised
-    if (again === undefined) this.#misses.push(familiesIn(tried.record))
     const fresh = this.#newAmong(shown)
     if (fresh.length === 0) return
     const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
@@ -128,16 +124,14 @@ export class FollowUpOfFinding {
   /** The small run describes the finding from now on. */
   #describedBy(shrunk: ShrinkResult): Occurrence {
     const finding = this.#finding
-    const smallRun = recorded(openStored(shrunk.folder) as OpenedRun)
-    const small = occurrencesIn(smallRun, this.#draw.system)
+    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system)
     const { unspecified, uncovered, isAfterStrictLoss, ...shown } =
       small.find(({ name }) => name === finding.name) ?? finding
     const smallest = smallestOf(shrunk, this.#folder)
     // The original run has already shown whether the finding comes under promised conditions.
     const isOpen = unspecified !== undefined && finding.unspecified !== undefined
     const isUncovered = uncovered !== undefined && finding.uncovered !== undefined
-    const ofTries =
-      isUncovered && finding.kind === 'crash' && this.#whyNeeded(uncovered, smallRun.record, smallest.runs)
+    const ofTries = isUncovered && finding.kind === 'crash' && whyOfUncovered(uncovered, shrunk, this.#draw.system)
     const why = (isOpen && unspecified) || ofTries
     return {
       ...shown,
@@ -149,18 +143,6 @@ export class FollowUpOfFinding {
       followUp: { tries: shrunk.tries, smallest },
     }
   }
-
-  /** A miss says something about the uncovered faults only if its try had all other families of the smallest plan. */
-  #whyNeeded(uncovered: readonly string[], small: RunRecord, runs: HitCount): string | undefined {
-    const removed = new Set(uncovered)
-    const others = familiesIn(small).difference(removed)
-    const misses = this.#misses.filter((families) => families.isDisjointFrom(removed) && others.isSubsetOf(families))
-    return whyOfUncovered(uncovered, runs, misses.length, this.#draw.system)
-  }
-}
-
-function familiesIn({ faults }: RunRecord): ReadonlySet<string> {
-  return new Set(faults.map(({ type }) => type))
 }
 
 function isMiss(error: unknown): boolean {

@@ -1,6 +1,6 @@
 /** Runs the forms of `ordeal guarantees` as draws of an exploration. One may find in half a minute what hours of random faults miss. */
 import { rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { FormAttempts, KeptTry } from '../../../reports/form-attempts.ts'
 import { asSentence, capitalized } from '../../../reports/format.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
@@ -38,7 +38,7 @@ export async function formsOf({ fixed, hasDiskFaults, keepsData }: SearchSpace):
     others: [],
     untested: why ? [{ what: ['guarantees'], why }] : [],
   })
-  const { known: _, ...options } = fixed.options
+  const { options } = fixed
   if (OF_RANDOM_TESTS.some((name) => options[name] !== undefined)) return none()
   if (!keepsData) return none('Its forms restart servers, which are not known to keep their data.')
   try {
@@ -78,7 +78,8 @@ export async function runForm(
     attempts = each.attempts
   invariant(attempts?.shown !== undefined, 'the only attempt of a form is kept')
   const { record, folder } = attempts.shown
-  for (const missed of folders.filter((each) => each !== folder)) rmSync(missed, { recursive: true, force: true })
+  for (const missed of folders.filter((each) => resolve(each) !== resolve(folder)))
+    rmSync(missed, { recursive: true, force: true })
   const { faults, durationNs } = summarize(readHistoryFile(join(folder, HISTORY_FILE)).history)
   const draw = {
     test: testOfForm(form),

@@ -23,15 +23,17 @@ const CLOSING_MS = 15_000
 /** The tests that show one bug may show others too, so some of them are always kept. */
 const AVOIDED_MAX = 0.75
 /** A draw that takes more than this share of the budget would crowd out the others. */
-const DRAW_SHARE = 1 / 3
+const DRAW_SHARE = 1 / 2
 const FUTILE_FORMS = 2
 
 type DrawnRun = TimedRun & { readonly draw: DrawRecord }
 
 export type GuideParts = Judging & {
   testOf(seed: number): DrawnTest
-  /** Returns false if the test needs an image, a kernel feature or memory that this machine lacks, or a workload that does not fit. */
+  /** Returns false if the test needs an image or a kernel feature that this machine lacks, or a workload that does not fit. */
   isPossible(seed: number): boolean
+  /** If all tests may lack memory, they still run, so that their warning says what to change. */
+  lacksMemory?(seed: number): boolean
 }
 
 export class ExplorationGuide implements Guide {
@@ -68,18 +70,20 @@ export class ExplorationGuide implements Guide {
       test.form === undefined
         ? Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
         : this.#areFormsFutile()
-    return isAvoided || test.timeMs > DRAW_SHARE * budgetMs ? 'poor' : 'good'
+    return isAvoided || test.timeMs > DRAW_SHARE * budgetMs || this.#parts.lacksMemory?.(seed) ? 'poor' : 'good'
   }
 
   nextFollowUp(leftMs: number, budgetMs: number): FollowUpOrder | undefined {
     const pending = this.#following === undefined ? this.#pending() : []
-    const earnedMs = (this.#searchMs * FOLLOW_UP_SHARE) / (1 - FOLLOW_UP_SHARE)
-    const creditMs = Math.min(earnedMs, FOLLOW_UP_SHARE * budgetMs) - this.#followUpMs
+    const unusedMs = FOLLOW_UP_SHARE * budgetMs - this.#followUpMs
+    const earnedMs = (this.#searchMs * FOLLOW_UP_SHARE) / (1 - FOLLOW_UP_SHARE) - this.#followUpMs
+    // At the end, no later draw can earn the rest of the share.
+    const isEnding = leftMs <= unusedMs + CLOSING_MS + this.#usualRunMs()
+    const creditMs = isEnding ? unusedMs : Math.min(earnedMs, unusedMs)
     const usableMs = Math.min(creditMs, leftMs - CLOSING_MS)
     // One share is kept for a worse finding that may still come.
-    const shareMs = (FOLLOW_UP_SHARE * budgetMs - this.#followUpMs) / (pending.length + 1)
+    const shareMs = unusedMs / (pending.length + 1)
     const wantedMs = Math.min(Math.max(shareMs, FOLLOW_UP_MS.usual), FOLLOW_UP_MS.most)
-    const isEnding = leftMs <= creditMs + CLOSING_MS + this.#usualRunMs()
     const [next] = pending
     if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
     this.#followed.add(next.finding.name)

@@ -6,8 +6,8 @@ import { quoteLines } from '../../../reports/quote-sentences.ts'
 import { clipped, LONGEST_SENTENCE } from '../../../reports/visible.ts'
 import type { System } from '../../contracts/system.ts'
 import { type Crash, whatCrashed } from '../../core/crash.ts'
-import { failuresWith } from '../../core/crashes/consequences.ts'
 import type { Doubt } from '../../core/doubts/doubt.ts'
+import { failuresWith } from '../../core/results/after-crash.ts'
 import { headlineOf, severityOf } from '../../core/results/anomaly-kinds.ts'
 import { brokenIn } from '../../core/results/expectation.ts'
 import type { Occurrence } from '../../core/results/exploration.ts'
@@ -22,7 +22,7 @@ import type { FinishedRun } from '../../execute/finished-run.ts'
 import { functionsOf, type PreparedAttempt } from '../../execute/guarantees/prepare-attempts.ts'
 import { type BugExposure, bugsWithSymptom } from '../../execute/known-bugs.ts'
 import { failureOfRun, failureOfScript } from '../judged-run.ts'
-import { circumstancesOf } from './excuses.ts'
+import { circumstancesOf, whyOfAttempt } from './excuses.ts'
 
 type Symptom = Omit<Occurrence, 'bugs' | 'faultsBefore'>
 
@@ -73,7 +73,10 @@ export function occurrencesInAttempt(
   const exposure = { version: undefined, ...record.plan, functions: functionsOf(system, scenario) }
   return [...anomalies, ...ofServers(record, record.plan)]
     .sort((a, b) => a.rank - b.rank)
-    .map((symptom) => ({ ...withBugs(symptom, system, exposure), faultsBefore: 0 }))
+    .map((symptom) => {
+      const unspecified = whyOfAttempt(symptom, record, system)
+      return { ...withBugs(symptom, system, exposure), faultsBefore: 0, ...(unspecified && { unspecified }) }
+    })
 }
 
 function namesOfKind(record: RunRecord | ScriptRecord, wanted: Symptom['kind']): readonly string[] {

@@ -161,7 +161,8 @@ function tested({ tested, inconclusive }: ExplorationResult): Content {
     note(
       'These tables count the runs that reached a conclusion. A fault family counts only if a measurement confirmed it.',
     ),
-    html`<div class="tested"><div>${tally('Workload', tested.workloads)}${tally('Scenario', tested.forms)}${tally('Nodes', tested.sizes)}${tally('Event', tested.events)}</div>
+    html`<div class="tested"><div>${tally('Workload', tested.workloads)}${tally('Scenario', tested.forms)}
+${tally('Nodes', tested.sizes)}${tally('Event', tested.events)}</div>
 ${tally('Fault', tested.faults)}${tally('Setting', tested.settings)}</div>`,
     open.length > 0 && details('Draws without a conclusion', bulletList(open), undefined, true),
   ]

@@ -36,7 +36,12 @@ export function search(root, subject, out) {
   const [journal] = globSync('search/*/journal.jsonl', { cwd: out })
   const share = (part) => rounded((after[part] - before[part]) / (after.all - before.all), 2)
   const processors = { busy: share('busy'), ordeal: share('children') }
-  return { minutes: MINUTES, firstSeed: Number(FIRST_SEED), ...figuresOf(readJsonLines(join(out, journal))), processors }
+  return {
+    minutes: MINUTES,
+    firstSeed: Number(FIRST_SEED),
+    ...figuresOf(readJsonLines(join(out, journal))),
+    processors,
+  }
 }
 
 /** Returns seconds of processor time. The `children` of this process are ordeal and its clients, but not the servers. */

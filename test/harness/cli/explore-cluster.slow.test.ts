@@ -116,7 +116,10 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
   it('leaves out a workload that the client cannot serve, and says why', async () => {
     const { cwd, call } = project()
     const workloads = "explore: { workloads: ['plain-register', 'plain-set'],"
-    writeFileSync(join(cwd, 'local.mjs'), DEFINITION.replace("'write']", "'write', 'add']").replace('explore: {', workloads))
+    writeFileSync(
+      join(cwd, 'local.mjs'),
+      DEFINITION.replace("'write']", "'write', 'add']").replace('explore: {', workloads),
+    )
     const { stdout } = await call(...EXPLORE, '--budget=9s', '--json')
     const { inconclusive, untested, tested } = JSON.parse(stdout).cells[0].exploration
     expect([inconclusive, Object.keys(tested.workloads)]).toEqual([[], ['plain-register']])

@@ -165,14 +165,17 @@ describe('ordeal init', () => {
     const file = `./${name.replaceAll(' ', '-')}.ts`
     const client = "httpClient({ read: 'GET /{key}', write: 'PUT /{key} {value}' })"
     const usual = `{ name: 'mine', image: 'mine:1', port: 80, start: () => ({ data: ['/data'] }), client: ${client} }`
-    write(file, `import { defineSystem, httpClient } from 'ordeal'\nexport default defineSystem({ ...${usual}, ${fields} })`)
+    write(
+      file,
+      `import { defineSystem, httpClient } from 'ordeal'\nexport default defineSystem({ ...${usual}, ${fields} })`,
+    )
     await init('--system', file)
     const suite = yamlIn('suite.yaml')
     expect([suite.matrix.nemesis.slice(2), suite.include]).toEqual([families, include])
     expect((await ordealHere(['suite', 'suite.yaml', '--list'])).exitCode).toBe(0)
   })
 
-  it("suggests a limit on outages, and kill:all for a definition that does not load, in comments that work", async () => {
+  it('suggests a limit on outages, and kill:all for a definition that does not load, in comments that work', async () => {
     write('mine.ts')
     await init('--system', './mine.ts')
     expect(yamlIn('suite.yaml').matrix.nemesis).not.toContain('kill:all')

@@ -103,7 +103,10 @@ describe('the tests that an exploration draws', () => {
   })
 
   it('have disk faults only with the option, which the analysis otherwise names', async () => {
-    const [without, allowed] = [await drawn({ system: 'etcd' }), await drawn({ system: 'etcd', workload: 'register', powerLoss: true }, 26)]
+    const [without, allowed] = [
+      await drawn({ system: 'etcd' }),
+      await drawn({ system: 'etcd', workload: 'register', powerLoss: true }, 26),
+    ]
     expect(without.faults.filter((each) => DISK_FAULTS.includes(each))).toEqual([])
     expect(whyUntested(without.space, 'power')).toContain('--power-loss')
     expect(allowed.faults).toEqual(expect.arrayContaining(['power', 'aimed:power', 'log-points:power']))
@@ -122,6 +125,7 @@ describe('the tests that an exploration draws', () => {
   it('begin with a short storm at a low rate, which ends at its first violation', async () => {
     const [{ options, test }] = (await drawn({ system: 'etcd', workload: 'register' }, 1)).all
     expect(options).toMatchObject({ intensity: 'storm', stopOnViolation: true })
+    expect(test.settings).toContain('elections=fast')
     expect([test.timeMs <= 30_000, test.rate <= 500]).toEqual([true, true])
   })
 

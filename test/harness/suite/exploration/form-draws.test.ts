@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
 import { loadSearchSpace } from '../../../../harness/scenario/exploration/search-space.ts'
 import { formsOf, repeatForm, runForm } from '../../../../harness/suite/exploration/form-draws.ts'
+import { searchOf } from '../../../../harness/suite/exploration/search.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const FORM = 'uncommitted-write-rolled-back:leader-alone'
@@ -23,6 +24,14 @@ describe('the forms of an exploration', () => {
   it('are left out if the user has chosen the faults', async () => {
     expect(await formsFor({ system: 'etcd', nemesis: 'kill' })).toEqual({ early: [], others: [], untested: [] })
   })
+})
+
+it('an exploration ends no draw at a violation if an anomaly is known', async () => {
+  const stops = async (known) => {
+    const { drawOf } = await searchOf({ system: 'etcd', workload: 'register', known })
+    return drawOf(0).options.stopOnViolation
+  }
+  expect([await stops({ degraded: 'by design' }), await stops({ 'stale-read': 'a link' })]).toEqual([true, undefined])
 })
 
 describe('a form that is drawn', () => {

@@ -10,7 +10,11 @@ const MINUTE = 60_000
 const testOf = (seed) => ({ ...TEST, workload: seed % 2 === 1 ? 'watch' : 'register' })
 
 /** Runs an exploration to its end. A draw takes a minute or `lengthOf` its seed, and has the findings of `findingsOf`, and a follow-up takes all its time. */
-function explored(budgetMs, findingsOf, { known, isPossible = () => true, fails = () => false, lengthOf = () => MINUTE } = {}) {
+function explored(
+  budgetMs,
+  findingsOf,
+  { known, isPossible = () => true, fails = () => false, lengthOf = () => MINUTE } = {},
+) {
   const drawn = (seed) => ({ ...testOf(seed), timeMs: lengthOf(seed) - 20_000 })
   const guide = new ExplorationGuide({ scope: SCOPE, known, testOf: drawn, isPossible })
   const scheduler = new Scheduler([{ leastMs: MINUTE, exploration: { guide } }], {
@@ -59,7 +63,7 @@ describe('the follow-ups of an exploration', () => {
   })
 
   it('still come at the end of a short budget', () => {
-    expect(explored(9 * MINUTE, () => [finding('a')]).followUps).toHaveLength(1)
+    for (const minutes of [6, 7, 9]) expect(explored(minutes * MINUTE, () => [finding('a')]).followUps).toHaveLength(1)
   })
 
   it('begin with the run that had the fewest faults before the finding', () => {
@@ -118,9 +122,7 @@ describe('the seeds of an exploration', () => {
   })
 
   it('leave out what the machine cannot run, even at the start', () => {
-    expect(explored(3.5 * MINUTE, () => [], { isPossible: (seed) => seed % 2 === 1 }).seeds).toEqual([
-      1, 3, 5,
-    ])
+    expect(explored(3.5 * MINUTE, () => [], { isPossible: (seed) => seed % 2 === 1 }).seeds).toEqual([1, 3, 5])
   })
 
   it('fill the budget although the first one was long', () => {
@@ -128,10 +130,10 @@ describe('the seeds of an exploration', () => {
     expect(explored(11 * MINUTE, () => [], { lengthOf }).nowMs).toBe(11 * MINUTE)
   })
 
-  it('leave out one that would take more than a third of the budget, unless all would', () => {
-    const lengthOf = (seed) => (seed === 1 ? 5 * MINUTE : MINUTE)
+  it('leave out one that would take more than half of the budget, unless all would', () => {
+    const lengthOf = (seed) => (seed === 1 ? 6 * MINUTE : MINUTE)
     expect(explored(11 * MINUTE, () => [], { lengthOf }).seeds).not.toContain(1)
-    expect(explored(11 * MINUTE, () => [], { lengthOf: () => 5 * MINUTE }).seeds).toHaveLength(2)
+    expect(explored(11 * MINUTE, () => [], { lengthOf: () => 6 * MINUTE }).seeds).toHaveLength(1)
   })
 
   it.each([1, 2, 3])('of %i minutes each leave the time for a follow-up', (minutes) => {
@@ -147,7 +149,11 @@ describe('the seeds of an exploration', () => {
       return guide.rate(9, 30 * MINUTE, 60 * MINUTE)
     }
     const missed = { doubt: UNDECIDED }
-    expect([ratingAfter(missed), ratingAfter(missed, {}), ratingAfter(missed, missed)]).toEqual(['good', 'good', 'poor'])
+    expect([ratingAfter(missed), ratingAfter(missed, {}), ratingAfter(missed, missed)]).toEqual([
+      'good',
+      'good',
+      'poor',
+    ])
   })
 
   it('continue after two minutes of errors, but end early if no run ever worked', () => {

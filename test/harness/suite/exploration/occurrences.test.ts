@@ -207,7 +207,8 @@ describe('a finding is unspecified', () => {
   const whyOf = (changes, ...rest) => found(changes, ...rest)[0].unspecified
 
   it('after a fault that no promise covers, but not before it, or after a promised one', () => {
-    const after = (type, seconds) => whyOf({ ...doubting(EXITED), exits: exitsAt(10), faults: [faultOf(type, seconds)] })
+    const after = (type, seconds) =>
+      whyOf({ ...doubting(EXITED), exits: exitsAt(10), faults: [faultOf(type, seconds)] })
     expect(after('full-disk', 5)).toBe('The promises of etcd do not cover full-disk, which came before it.')
     expect(after('wipe', 5)).toContain('wipe')
     expect([after('full-disk', 15), after('power', 5), after('hold', 5)]).toEqual([undefined, undefined, undefined])
@@ -216,7 +217,13 @@ describe('a finding is unspecified', () => {
   it('but never a crash, which counts until tries have shown that it needs such a fault', () => {
     const [crash] = found({ crashes: crashAt(10), faults: [faultOf('clock', 5), faultOf('kill', 6)] })
     expect([crash.unspecified, crash.uncovered]).toEqual([undefined, ['clock']])
-    const why = (hits, tries, misses) => whyOfUncovered(['clock'], { hits, tries }, misses, etcd)
+    const why = (hits, tries, misses) => {
+      const parts = [
+        ['kill at 1 s', 9],
+        ['clock at 2 s', misses],
+      ].map(([text, tries]) => ({ kind: 'fault', text, without: { hits: 0, tries } }))
+      return whyOfUncovered(['clock'], { runs: { hits, tries }, counts: { parts } }, etcd)
+    }
     expect(why(3, 3, 2)).toBe('The promises of etcd do not cover clock, without which it came in none of 2 tries.')
     expect([why(3, 3, 1), why(1, 6, 6), why(0, 2, 30)]).toEqual([undefined, undefined, undefined])
   })
@@ -251,13 +258,17 @@ describe('a finding is unspecified', () => {
 
   it.each([
     [8, expect.stringContaining('a replica that was away')],
+    [8, undefined, 'n2'],
     [12, undefined],
-  ])('after two short faults only if the replica had no time between them (the second at %i s)', (seconds, why) => {
-    const set = ['topic.cleanup.policy=compact', 'topic.delete.retention.ms=3000']
-    const faults = [faultOf('kill', 5), faultOf('partition', seconds)]
-    const scenario = scenarioFromOptions({ system: 'kafka', set }, 1)
-    expect(whyOf({ ...violating('aborted-read'), faults }, scenario, kafka)).toEqual(why)
-  })
+  ])(
+    'after two short faults only if the replica had no time between them (the second at %i s)',
+    (seconds, why, node = 'n1') => {
+      const set = ['topic.cleanup.policy=compact', 'topic.delete.retention.ms=3000']
+      const faults = [faultOf('kill', 5), { ...faultOf('partition', seconds), nodes: [node] }]
+      const scenario = scenarioFromOptions({ system: 'kafka', set }, 1)
+      expect(whyOf({ ...violating('aborted-read'), faults }, scenario, kafka)).toEqual(why)
+    },
+  )
 
   it("by Raft's promises, if the system declares none", () => {
     const after = (type) => whyOf({ ...doubting(DOWN), faults: [faultOf(type, 5)] }, {}, { ...etcd, promises: [] })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { findingNamed, findingsOfRun } from '../../../../harness/core/results/finding.ts'
-import { hasOnlyKnown } from '../../../../harness/core/results/known.ts'
+import { findingNamed, findingsOfRun } from '../../../harness/core/results/finding.ts'
+import { hasOnlyKnown } from '../../../harness/core/results/known.ts'
 
 const NAME = 'crash-panic-in-apply-abcdef'
 const CRASHED = { code: 'crash', name: NAME, sentence: 'n1 logged a crash' }

@@ -1,8 +1,9 @@
 /** Finds the further crashes and failures that come with a crash, so that they are all one finding. */
 import type { Crash } from '../crash.ts'
+import { distinctCrashes, wordsOf } from '../crashes/echoes.ts'
 import { type Doubt, doubtsOf, isFinding } from '../doubts/doubt.ts'
-import type { RunRecord } from '../results/record.ts'
-import { EXITED } from '../results/script-record.ts'
+import type { RunRecord } from './record.ts'
+import { EXITED } from './script-record.ts'
 
 /** The record of a run or of an attempt. Only a run has a main phase. */
 export type WithServers = Pick<RunRecord, 'results' | 'crashes' | 'exits'> & {
@@ -12,12 +13,6 @@ export type WithServers = Pick<RunRecord, 'results' | 'crashes' | 'exits'> & {
 /** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
 const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
 
-/** Returns the crashes that are more than the echo of an earlier one. */
-export function distinctCrashes({ crashes }: Pick<RunRecord, 'crashes'>): readonly Crash[] {
-  const found = crashes?.found ?? []
-  return found.filter((crash) => !found.some((earlier) => isPassedOn(earlier, crash)))
-}
-
 /** Returns the doubts that are findings of their own. Whoever accepts a crash need not accept every exit too. */
 export function distinctFindings(record: WithServers): readonly Doubt[] {
   const crashes = distinctCrashes(record)
@@ -26,35 +21,6 @@ export function distinctFindings(record: WithServers): readonly Doubt[] {
   return doubtsOf(record).filter(
     (doubt) => isFinding(doubt) && !ofCrashes.includes(doubt) && !echoes.some(({ name }) => name === doubt.name),
   )
-}
-
-/** In Erlang, an error also ends the linked processes and the application. Each of them reports it anew, and quotes its stack if it has one. */
-function isPassedOn(earlier: Crash, later: Crash): boolean {
-  const { error, first, counts, isOfObservation } = earlier
-  const { node, lineNumber, timeNs = Number.NaN } = later.first
-  const isSoonAfter = lineNumber > first.lineNumber && timeNs - (first.timeNs ?? Number.NaN) <= EXIT_AFTER_NS.most
-  const isOnSameNodes = node === first.node && Object.keys(later.counts).every((each) => each in counts)
-  const isSameError = error === later.error && (quotesStack(later, earlier) || repeatsReason(later, earlier))
-  return !isOfObservation && isSameError && isOnSameNodes && isSoonAfter
-}
-
-/** A process that calls exit passes on no stack, so the later report must have every word of its reason. */
-function repeatsReason(later: Crash, { first }: Crash): boolean {
-  const [before = '', rest = ''] = first.lines.join(' ').split('exception exit:')
-  const [reason = ''] = rest.split(/in function|ancestors:/)
-  // A log repeats the time and the process id on each line of a report. They differ in the later report, so their words are left out.
-  const own = wordsOf(reason).difference(wordsOf(before))
-  return own.size > 0 && own.isSubsetOf(wordsOf(later.first.lines.join(' ')))
-}
-
-function wordsOf(text: string): Set<string> {
-  return new Set(text.match(/\w+/g))
-}
-
-/** A stack that is quoted as a term begins with {module,function,. */
-function quotesStack({ first }: Crash, { frames: [top] }: Crash): boolean {
-  const text = first.lines.join('').replace(/\s/g, '')
-  return top?.includes(':') === true && text.includes(`{${top.replace(':', ',')},`)
 }
 
 /** Returns the failures of the servers that the crash has ended. A crash has a name that tells bugs apart, which these failures lack. */
