@@ -27,6 +27,7 @@ import { whiteBox } from '../oracle/member-promises.ts'
 import { incompleteness, isFailure, type Settled, settleEach } from '../oracle/settle.ts'
 import { acknowledgedIndex } from './acknowledged-index.ts'
 import { BROKER_LOG_ANOMALIES } from './declared.ts'
+import { holesIn } from './holes.ts'
 import { recheckBrokerLogs } from './recheck.ts'
 
 const NAME = 'broker-logs'
@@ -113,7 +114,8 @@ function inOneLog(history: History, key: string, log: RaftEvidence, sends: reado
     const sentence = `the write of ${send.write.value} was acknowledged, but no node has it at the end${trace(history, members, send)}`
     return whiteBox('lost-write', sentence, [send.invocation.index])
   })
-  const anomalies = [...traced, ...failed, ...conflictsOf(committed), ...logMismatches(members)].map((anomaly) => ({
+  const differences = [...holesIn(log, sends), ...conflictsOf(committed), ...logMismatches(members)]
+  const anomalies = [...traced, ...failed, ...differences].map((anomaly) => ({
     ...anomaly,
     key,
     sentence: `log '${key}': ${anomaly.sentence}`,

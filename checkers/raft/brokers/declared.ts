@@ -24,7 +24,16 @@ function eventsOf(stored: Stored): readonly RaftLogEvent[] {
 }
 
 function logs(...nodes: readonly [Stored, Stored]): InsideEvidence {
-  const members = nodes.map((stored, i) => ({ node: `n${i + 1}`, events: eventsOf(stored) }))
+  return evidenceOf(...nodes.map(eventsOf))
+}
+
+function withHole(): InsideEvidence {
+  const later = { type: 'entry', term: 1, index: 1, kind: 'no-op', place, skipsFrom: 0 } as const
+  return evidenceOf(eventsOf(SENT), [later, ...eventsOf(undefined)])
+}
+
+function evidenceOf(...nodes: readonly (readonly RaftLogEvent[])[]): InsideEvidence {
+  const members = nodes.map((events, i) => ({ node: `n${i + 1}`, events }))
   return {
     raft: { members: [], atRest: true },
     logs: new Map([['k', { members, atRest: true }]]),
@@ -56,6 +65,10 @@ export const BROKER_LOG_ANOMALIES: DeclaredAnomalies = {
   'failed-write-committed': {
     meaning: 'a message whose send definitely failed is committed in the logs',
     samples: samples([{ f: 'send', value: 1, type: 'fail' }], WITH_IT, WITHOUT_IT),
+  },
+  'states-differ': {
+    meaning: 'a node lacks an acknowledged message in the middle of its log, and another node has it',
+    samples: samples(ACKNOWLEDGED, withHole()),
   },
   'committed-entries-differ': {
     meaning: 'two nodes took different entries for committed at one index',

@@ -65,7 +65,14 @@ function namesOf({ members, atRest }: RaftEvidence, sends: readonly Send[], rece
         events.at(-1)?.type === 'end' &&
         events.every((event) => event.type !== 'snapshot' || inWholeLogs.has(event.index)),
     )
+  const acknowledged = new Set(sends.flatMap(({ type, value }) => (type === 'ok' ? [value] : [])))
+  const ofAcknowledged = new Set(
+    kept.flatMap(({ index, request }) => (request?.writes.some(({ value }) => acknowledged.has(value)) ? index : [])),
+  )
+  const skipsAcknowledged = ({ index, skipsFrom = index }: LogEntry): boolean =>
+    Array.from({ length: index - skipsFrom }, (_, i) => skipsFrom + i).some((each) => ofAcknowledged.has(each))
   const found = {
+    'states-differ': atRest && kept.some(skipsAcknowledged),
     'lost-write': isWhole && sends.some(({ type, value }) => type === 'ok' && !inFiles.has(value)),
     'received-but-gone':
       isWhole && sends.some(({ type, value }) => type === 'info' && received.has(value) && !notReplaced.has(value)),

@@ -43,6 +43,8 @@ export type LogEntry = {
   readonly kind: 'command' | 'no-op' | 'membership'
   readonly request?: LogRequest
   readonly place: LogPlace
+  /** The log lacks the entries from this index up to this entry, and no snapshot stands for them. */
+  readonly skipsFrom?: number
 }
 
 /**

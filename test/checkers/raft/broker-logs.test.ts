@@ -18,11 +18,12 @@ const drain = (value) => ({
 })
 
 /** Returns a run whose log k has this notation on each node. `memberLog` would name its key 'r/k'. */
-function run(ops, notations, atRest = true) {
+function run(ops, notations, atRest = true, edit = () => {}) {
   const { history } = forged({ roles: {}, numbers: {}, moments: {}, logs: {}, ops }).evidence
   const members = notations.map((each, i) =>
     JSON.parse(JSON.stringify(memberLog(`n${i + 1}`, each)).replaceAll('r/k', 'k')),
   )
+  edit(members)
   const logged = ({ f, key, value }) => (f === 'send' || f === 'publish' ? { key, value: String(value) } : undefined)
   const inside = { raft: { members: [], atRest }, logs: new Map([['k', { members, atRest }]]), logged }
   const schema = ops.some(({ f }) => f === 'publish') ? { publish: {}, consume: {} } : { send: {}, poll: {} }
@@ -41,6 +42,21 @@ function check(...given) {
 const both = (log) => [log, log]
 
 describe('broker-logs', () => {
+  it.each([
+    [
+      'an acknowledged message',
+      'ok',
+      true,
+      ["log 'k': n2 lacks the offsets 2 to 2, before wal, although n1 has the acknowledged write of 2 at 2"],
+    ],
+    ['only a message that was never acknowledged', 'info', true, []],
+    ['an acknowledged message, in files that were copied while it ran', 'ok', false, []],
+  ])('judges a node whose log skips %s', (_, type, atRest, sentences) => {
+    const skip = ([, { events }]) => events.splice(1, 2, { ...events[2], skipsFrom: 2 })
+    const { anomalies } = check([send(1), send(2, type), send(3)], both('E1:1=1 E1:2=2 E1:3=3'), atRest, skip)
+    expect(anomalies.map(({ sentence }) => sentence)).toEqual(sentences)
+  })
+
   it('settles each send of unknown outcome', () => {
     const ops = [1, 2, 3, 4].map((value) => send(value, 'info'))
     expect(check(ops, ['E1:1=1 E1:2=2 E2:2=9 E2:3=4 H2,2', 'E1:1=1'])).toMatchObject({
