@@ -23,7 +23,7 @@ export function holesIn({ members, atRest }: RaftEvidence, sends: readonly Write
       if (lacked === undefined) continue
       const hole = `${member.node} lacks the offsets ${skipsFrom} to ${index - 1}, before ${place.file}`
       const other = `${lacked.node} has the acknowledged write of ${lacked.send.write.value} at ${lacked.index}`
-      return [whiteBox('states-differ', `${hole}, although ${other}`, [lacked.send.invocation.index])]
+      return [whiteBox('states-differ', `${hole}, although ${other}`)]
     }
     return []
   }
