@@ -2,9 +2,9 @@
 import { LoadWatch } from '../runtime/host/busy-share.ts'
 
 /** This is long enough to include a cluster's start or its checks, which cost more than its main phase. */
-const PERIOD_MS = 45_000
+const PERIOD_MS = 25_000
 /** With one more cluster, the processors may be in use for this share of the time. The rest is for the peaks. */
-const SHARE_MAX = 0.7
+const SHARE_MAX = 0.95
 
 export class ClusterCapacity {
   readonly #load: Pick<LoadWatch, 'look'>

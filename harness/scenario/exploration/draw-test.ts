@@ -27,8 +27,8 @@ export type Drawn = {
   readonly run: ResolvedScenario
 }
 
-/** A higher rate finds little more, and takes the processors from further clusters. */
-const RATES = [100, 200, 200, 500]
+/** Requests cost most of a cluster's processor time, so a storm has few of them, and leaves room for further clusters. */
+const RATES = { storm: [50, 50, 100], other: [100, 200, 500] }
 const USUAL_PACES: readonly ScenarioOptions[] = [
   {},
   { intensity: 'harsh' },
@@ -38,7 +38,7 @@ const USUAL_PACES: readonly ScenarioOptions[] = [
 const LONG_FAULTS = 5
 const WINDOWS = [1, 1, 1, 16]
 /** These lengths are multiples of the time that the system needs for a failover. */
-const LENGTHS = { storm: [10, 15], run: [10, 15, 20], aimed: [20, 30], sweep: 60, longFault: [3, 5] }
+const LENGTHS = { storm: [12, 18], run: [10, 15, 20], aimed: [20, 30], sweep: 60, longFault: [3, 5] }
 export const SHORTEST_TEST_MS = 20_000
 export const LONGEST_TEST_MS = 300_000
 const SHORTEST_SWEEP_MS = 150_000
@@ -49,7 +49,7 @@ const NEEDING_DISKS = [FILE_POINTS, FILE_POINTS_ERROR, AIMED_POWER, LOG_POINTS_P
 export function drawTest(space: SearchSpace, seed: number, turn: RandomTurn, stops = true): Drawn {
   const random = Random.stream(seed, 'exploration')
   const start = startOf(space, seed)
-  const sized = withLoad(start, space, random.stream('load'))
+  const sized = withLoad(start, space, turn, random.stream('load'))
   const configured = withSettings(sized, space, turn, random.stream('settings'))
   const faulty = withFaults(configured, space, turn, random.stream('faults'))
   const draft = (stops && faulty.with({ stopOnViolation: true })) || faulty
@@ -74,10 +74,11 @@ function startOf({ starts }: SearchSpace, seed: number): Draft {
   return Random.stream(round, 'workloads').shuffle(starts)[seed - round * starts.length] as Draft
 }
 
-function withLoad(start: Draft, { sizes }: SearchSpace, random: Random): Draft {
+function withLoad(start: Draft, { sizes }: SearchSpace, { pace }: RandomTurn, random: Random): Draft {
   const { rate } = start.run.scenario
+  const usual = pace === 'storm' ? RATES.storm : RATES.other
   // A workload with a low rate of its own does much in each operation.
-  const rates = [...RATES.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...RATES))
+  const rates = [...usual.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...usual))
   const inFlight = random.pick(WINDOWS)
   const changes: readonly ScenarioOptions[] = [
     sizes.length === 0 ? {} : { nodes: String(random.pick(sizes)) },

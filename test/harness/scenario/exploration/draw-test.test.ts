@@ -126,7 +126,7 @@ describe('the tests that an exploration draws', () => {
     const [{ options, test }] = (await drawn({ system: 'etcd', workload: 'register' }, 1)).all
     expect(options).toMatchObject({ intensity: 'storm', stopOnViolation: true })
     expect(test.settings).toContain('elections=fast')
-    expect([test.timeMs <= 30_000, test.rate <= 500]).toEqual([true, true])
+    expect([test.timeMs <= 40_000, test.rate <= 100]).toEqual([true, true])
   })
 
   it('keep a node of Kafka away until the others have cleaned their metadata', async () => {
