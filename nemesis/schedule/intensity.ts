@@ -7,7 +7,7 @@
  * | calm      | 1              | 4 to 8 s       | 6 to 10 s      | only if there is no other way   | tolerable only |
  * | normal    | 1 to 3         | 3 to 6 s       | 2 to 4 s       | in 1 of 4 windows that allow it | any            |
  * | harsh     | 2 to 4         | 3 to 6 s       | 1 to 2 s       | in 1 of 2 windows that allow it | any            |
- * | storm     | 1 to 3         | 0.2 to 1.5 s   | 0.1 to 0.4 s   | in 1 of 4 windows that allow it | any            |
+ * | storm     | 2 to 4         | 0.2 to 1.2 s   | 0.1 to 0.4 s   | in 1 of 4 windows that allow it | any            |
  */
 import type { Intensity } from '../../harness/core/scenario.ts'
 import type { SchedulePace } from './pace.ts'
@@ -59,10 +59,10 @@ export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
   storm: {
     pace: {
       firstQuiet: { minNs: 1 * SECOND_NS, maxNs: 2 * SECOND_NS },
-      fault: { minNs: 0.2 * SECOND_NS, maxNs: 1.5 * SECOND_NS },
+      fault: { minNs: 0.2 * SECOND_NS, maxNs: 1.2 * SECOND_NS },
       quiet: { minNs: 0.1 * SECOND_NS, maxNs: 0.4 * SECOND_NS },
     },
-    atOnce: [1, 2, 2, 3],
+    atOnce: [2, 3, 3, 4],
     outagePercent: 25,
     isTolerable: false,
   },

@@ -15,12 +15,12 @@ const PROMISED_WEIGHT = 3
 /** `isImpossible` is set if the system or its runtime cannot inject the fault at all. */
 export type WhyNotDrawn = { readonly why: string; readonly isImpossible?: true }
 
-/** Returns the draft with two to four families. The first takes nodes out, so that every test has failovers or restarts. */
-export function withFamilies(start: Draft, space: SearchSpace, random: Random): Draft {
+/** Returns the draft with `least` to four families. The first takes nodes out, so that every test has failovers or restarts. */
+export function withFamilies(start: Draft, space: SearchSpace, least: number, random: Random): Draft {
   let draft = start
   const chosen: BuiltInFamily[] = []
   let left = BUILT_IN_FAMILIES.filter((family) => whyNotDrawn(family, start, space) === undefined)
-  const wanted = random.integer(2, 4)
+  const wanted = random.integer(least, 4)
   while (chosen.length < wanted && left.length > 0) {
     const outages = left.filter(({ group, needs }) => group === 'partition' || needs.includes('process'))
     // Many bugs need one node that has fallen behind and another that restarts, so the second family is often an outage too.

@@ -29,6 +29,7 @@ export type Drawn = {
 
 /** Requests cost most of a cluster's processor time, so a storm has few of them, and leaves room for further clusters. */
 const RATES = { storm: [50, 50, 100], other: [100, 200, 500] }
+const STORMS: readonly ScenarioOptions[] = [{ intensity: 'storm' }, { intensity: 'storm', beyondPromises: true }]
 const USUAL_PACES: readonly ScenarioOptions[] = [
   {},
   { intensity: 'harsh' },
@@ -121,12 +122,12 @@ function withFaults(start: Draft, space: SearchSpace, { plans = [], pace }: Rand
     const planned = withPlan(start, { nemesis: plan, ...length }, space)
     if (planned !== undefined) return planned
   }
-  const draft = withFamilies(start.with({ time }) ?? start, space, random)
+  const draft = withFamilies(start.with({ time }) ?? start, space, pace === 'storm' ? 4 : 2, random)
   const { intensity, faultTime } = draft.options
   if (intensity !== undefined || faultTime !== undefined) return draft
-  if (pace === 'storm') return draft.with({ intensity: 'storm' }) ?? draft
   // Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts.
-  return draft.with(pace === 'long' ? longFaults(paceMs, space) : random.pick(USUAL_PACES)) ?? draft
+  if (pace === 'long') return draft.with(longFaults(paceMs, space)) ?? draft
+  return draft.with(random.pick(pace === 'storm' ? STORMS : USUAL_PACES)) ?? draft
 }
 
 function withPlan(start: Draft, plan: ScenarioOptions, space: SearchSpace): Draft | undefined {

@@ -3,6 +3,8 @@
 /** A row has the releases, the names of the findings, and the bug. */
 const TRACED = [
   [/^etcd/, /^(event-before-start|stale-progress)$/, 'etcd#20221'],
+  // etcd#17529, #18089 and #19179 all show in this way, so they count as one.
+  [/^etcd-3.5.12/, /^(missing-event|torn-transaction)$/, 'etcd#18089'],
   [/^etcd/, /^crash-failed-to-find-local-id/, 'etcd#21966'],
   [/^etcd-3.5.12/, /^crash-.*nil-pointer-dereference-in-bbolt-tx-bucket/, 'etcd#18810'],
   [/^rabbitmq/, /^crash-bad-return-from-state-function/, 'ra#649'],
@@ -11,14 +13,13 @@ const TRACED = [
   [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
 ]
 
-/** Findings that need the rules of POSIX do not count. Those that break no promise count only if they are traced. */
+/** No traced bug needs the rules of POSIX, so it counts under any rules. Any other finding that may need them is ignored. */
 export function bugsAmong(subject, findings) {
   const bugOf = ({ name }) => TRACED.find(([releases, names]) => releases.test(subject) && names.test(name))?.[2]
-  const byBug = Map.groupBy(
-    findings.filter(({ isAfterStrictLoss }) => !isAfterStrictLoss),
-    bugOf,
+  const byBug = Map.groupBy(findings, bugOf)
+  const untraced = (byBug.get(undefined) ?? []).filter(
+    ({ isUnspecified, isOfObservation, isAfterStrictLoss }) => !(isUnspecified || isOfObservation || isAfterStrictLoss),
   )
-  const untraced = (byBug.get(undefined) ?? []).filter((each) => !each.isUnspecified && !each.isOfObservation)
   byBug.delete(undefined)
   return {
     bugs: [...byBug].map(([bug, same]) => ({
