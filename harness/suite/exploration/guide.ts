@@ -147,7 +147,7 @@ export class ExplorationGuide implements Guide {
   #overheadMs(): number {
     const plain = [...this.#runs.values()].filter(({ draw }) => draw.followedUp === undefined)
     const overheads = plain.map(({ seconds, draw }) => 1000 * seconds - draw.test.timeMs).sort((a, b) => a - b)
-    return Math.max(0, overheads[overheads.length >> 1] ?? 0)
+    return Math.max(0, overheads[(overheads.length - 1) >> 1] ?? 0)
   }
 
   /** The next run will take about this long, and must not use up the time of the follow-ups. */

@@ -15,7 +15,7 @@ import { failuresOf, findingsOfRun } from '../../core/results/finding.ts'
 import { isKnown } from '../../core/results/known.ts'
 import { byRank } from '../../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../../core/results/record.ts'
-import type { ScriptRecord } from '../../core/results/script-record.ts'
+import { EXITED, type ScriptRecord } from '../../core/results/script-record.ts'
 import type { Failure, KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -100,10 +100,11 @@ function ofServers(
   record: RunRecord | ScriptRecord,
   { failsOnCrash }: Pick<Scenario, 'failsOnCrash'>,
 ): readonly Symptom[] {
-  const failures = Map.groupBy(
-    failuresOf(record).filter(({ name }) => name === undefined),
-    ({ code }) => code,
-  )
+  const worstFirst = failuresOf(record)
+    .filter(({ name }) => name === undefined)
+    .sort((a, b) => rankOf(a) - rankOf(b))
+  // All failures but an exit are signs that the system did not come back, so they are described together.
+  const failures = Map.groupBy(worstFirst, ({ code }) => code === EXITED)
   const names = namesOfKind(record, 'crash')
   const crashes = (record.crashes?.found ?? []).filter(
     ({ name, isOfPattern }) => names.includes(name) && (isOfPattern || failsOnCrash !== false),
@@ -119,11 +120,11 @@ function rankOf({ code }: Doubt): number {
   return RANKS.failure + (codes.includes(code) ? codes.indexOf(code) : codes.length)
 }
 
-/** These failures all have the same code. */
+/** The worst failure comes first, and gives its name. */
 function ofFailures(failures: readonly Doubt[], { quotes = [] }: Pick<RunRecord, 'quotes'>): Symptom {
   const [first] = failures as [Doubt]
   const ofLogs = failures.flatMap(({ log }) => (log ? [`${log.node ?? 'The server'} logged:`, ...log.lines] : []))
-  const quoted = quotes.filter(({ about }) => about === first.code).flatMap(quoteLines)
+  const quoted = quotes.filter(({ about }) => failures.some(({ code }) => code === about)).flatMap(quoteLines)
   return {
     name: first.code,
     kind: 'failure',

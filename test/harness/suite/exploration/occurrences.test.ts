@@ -68,11 +68,10 @@ describe('the findings of one run', () => {
       { code: 'needed-restart', sentence: 'n2 hung' },
     )
     const all = found({ verdict: 'invalid', results: [...stuck.results, ...results], crashes: crashAt(5) })
-    expect(all.map(({ name }) => name)).toEqual(['lost-element', 'needed-restart', 'replica-behind', NAME])
+    expect(all.map(({ name }) => name)).toEqual(['lost-element', 'needed-restart', NAME])
     expect(all).toMatchObject([
       { group: 'any-loss' },
-      { rows: [{ text: 'n2 hung.' }] },
-      { rows: [{ text: 'n3 lags.' }] },
+      { rows: [{ text: 'n2 hung.' }, { text: 'n3 lags.' }] },
       { evidence: 'nodes/n1/server.log:7:\npanic: boom' },
     ])
   })
