@@ -27,6 +27,7 @@ const OWN_PROCESS = [
   'test/harness/fixture/cluster.slow.test.ts',
   'test/harness/fixture/ready-limit.test.ts',
   'test/harness/cli/init.test.ts',
+  'test/harness/suite/exploration/form-draws.test.ts',
   'test/harness/cli/servers.slow.test.ts',
   'test/harness/app/own-exits.slow.test.ts',
   'test/harness/app/points.slow.test.ts',

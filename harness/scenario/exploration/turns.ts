@@ -16,7 +16,6 @@ export type FormsToDraw<Form> = { readonly early: readonly Form[]; readonly othe
 /** The cycle has a prime length, as each round of turns in it does, so that a shard, which takes every nth seed, passes through all of them. */
 const CYCLE = 101
 const STORM: RandomTurn = { pace: 'storm' }
-const FORMS_BETWEEN_STORMS = 3
 
 /** Rounds a random seed down to the start of its cycle. */
 export function firstOfCycle(seed: number): number {
@@ -24,9 +23,7 @@ export function firstOfCycle(seed: number): number {
 }
 
 export function turnOf<Form>(seed: number, { early, others }: FormsToDraw<Form>): SeedTurn<Form> {
-  const turns = early.flatMap((form, i): SeedTurn<Form>[] =>
-    i % FORMS_BETWEEN_STORMS === 0 ? [STORM, { form }] : [{ form }],
-  )
+  const turns = early.map((form): SeedTurn<Form> => ({ form }))
   const waiting = [...others]
   const nextForm = (): SeedTurn<Form> => (waiting.length === 0 ? STORM : { form: waiting.shift() as Form })
   for (let round = 0; turns.length < CYCLE; round++) {

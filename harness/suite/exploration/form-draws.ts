@@ -14,6 +14,7 @@ import { type PreparedAttempt, prepareAttempts } from '../../execute/guarantees/
 import { traitsOf } from '../../execute/guarantees/real-forms.ts'
 import { runForms } from '../../execute/guarantees/run-forms.ts'
 import type { Observer } from '../../execute/observer.ts'
+import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { summarize } from '../../run/judge/summary.ts'
 import { readHistoryFile } from '../../run/store/reader.ts'
 import { HISTORY_FILE } from '../../run/store/store.ts'
@@ -42,7 +43,8 @@ export async function formsOf({ fixed, hasDiskFaults, keepsData }: SearchSpace):
   if (OF_RANDOM_TESTS.some((name) => options[name] !== undefined)) return none()
   if (!keepsData) return none('Its forms restart servers, which are not known to keep their data.')
   try {
-    const all = prepareAttempts([], await withProject({ ...options, ...(hasDiskFaults && { powerLoss: true }) }), 0)
+    const named = await loadNamed({ ...options, ...(hasDiskFaults && { powerLoss: true }) })
+    const all = prepareAttempts([], await withProject(named.options), 0)
     // Other draws share the machine.
     const forms = all.filter((form) => !traitsOf(form)?.runsAlone)
     const rankOf = (form: PreparedAttempt): number => traitsOf(form)?.rank ?? Infinity

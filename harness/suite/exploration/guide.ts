@@ -143,9 +143,9 @@ export class ExplorationGuide implements Guide {
     return forms.length >= FUTILE_FORMS && forms.every(({ status }) => status === 'unknown')
   }
 
-  /** Returns the usual time that a run takes beyond its main phase. */
+  /** Returns the usual time that a run takes beyond its main phase. One that went wrong has often waited for minutes. */
   #overheadMs(): number {
-    const plain = [...this.#runs.values()].filter(({ draw }) => draw.followedUp === undefined)
+    const plain = [...this.#runs.values()].filter(({ draw }) => draw.findings.length === 0 && !draw.doubt)
     const overheads = plain.map(({ seconds, draw }) => 1000 * seconds - draw.test.timeMs).sort((a, b) => a - b)
     return Math.max(0, overheads[(overheads.length - 1) >> 1] ?? 0)
   }

@@ -137,7 +137,7 @@ describe('the tests that an exploration draws', () => {
   it('take each form once in a cycle, the early ones first', () => {
     const forms = { early: ['a', 'b', 'c', 'd'], others: ['e', 'f', 'g'] }
     const turns = Array.from({ length: 101 }, (_, i) => turnOf(firstOfCycle(5_000) + i, forms).form ?? '.')
-    expect(turns.join('')).toMatch(/^\.abc\.d\.+e\.+f\.+g\.+$/)
+    expect(turns.join('')).toMatch(/^abcd\.+e\.+f\.+g\.+$/)
   })
 
   it('cut the power of Kafka only if it flushes, and never that of a stream', async () => {

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
 import { loadSearchSpace } from '../../../../harness/scenario/exploration/search-space.ts'
@@ -13,6 +14,11 @@ describe('the forms of an exploration', () => {
   it('begin with those that catch the most on a black box', async () => {
     const { early, others } = await formsFor({ system: 'consul' })
     expect([early[0].spec.form, early.length, others.length > 5]).toEqual(['first-read', 10, true])
+  })
+
+  it('are drawn for a definition that the user names by its file', async () => {
+    const { early } = await formsFor({ system: join(import.meta.dirname, '../../../stores/hashicorp-definition.ts') })
+    expect(early).toHaveLength(10)
   })
 
   it('include no scenario that was written for a known bug', async () => {
