@@ -17,7 +17,7 @@ describe('the forms of an exploration', () => {
   })
 
   it('are drawn for a definition that the user names by its file', async () => {
-    const { early } = await formsFor({ system: join(import.meta.dirname, '../../../stores/hashicorp-definition.ts') })
+    const { early } = await formsFor({ system: join(import.meta.dirname, '../../../stores/hashicorp.ts') })
     expect(early).toHaveLength(10)
   })
 
