@@ -3,13 +3,13 @@ import { LoadWatch } from '../runtime/host/busy-share.ts'
 
 /** This is long enough to include a cluster's start or its checks, which cost more than its main phase. */
 const PERIOD_MS = 25_000
-/** With one more cluster, the processors may be in use for this share of the time. The rest is for the peaks. */
-const SHARE_MAX = 0.95
+/** A further cluster starts while those that run use at most this share of the processors. Their peaks then take turns. */
+const SHARE_MAX = 0.65
 
 export class ClusterCapacity {
   readonly #load: Pick<LoadWatch, 'look'>
   readonly #capacityFor: (prefix: string) => Promise<number>
-  /** How many clusters fit by the engine's cores, memory and subnets. It is 1 until the first cluster has been weighed. */
+  /** How many clusters fit by the engine's memory and subnets. It is 1 until the first cluster has been weighed. */
   #fitting = 1
   #isWeighed = false
 
@@ -31,10 +31,11 @@ export class ClusterCapacity {
   /** Other work on the machine counts as a cost of the clusters, so a busy machine gets no further one. */
   hasCapacity(running: number): boolean {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
-    return running < this.#fitting && (share / clusters) * (running + 1) <= SHARE_MAX
+    return running < this.#fitting && (share / clusters) * running <= SHARE_MAX
   }
 }
 
+/** The measured load says more about the processors than the cost of a start does. */
 async function capacityOfEngine(prefix: string): Promise<number> {
-  return (await import('../runtime/docker/capacity.ts')).capacityFor(prefix)
+  return (await import('../runtime/docker/capacity.ts')).capacityFor(prefix, false)
 }

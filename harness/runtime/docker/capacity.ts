@@ -25,7 +25,7 @@ export function clustersThatFit(cost: Cost, { cores, memoryBytes }: Capacity): n
 }
 
 /** Weighs the running cluster whose name begins with `prefix`. Resolves with 1 if the engine does not count what containers use. */
-export async function capacityFor(prefix: string): Promise<number> {
+export async function capacityFor(prefix: string, countsCores = true): Promise<number> {
   const { docker } = await connectEngine()
   const [info, listed] = await Promise.all([docker.info(), docker.listContainers({ filters: { label: [RUN_LABEL] } })])
   const own = listed.filter(({ Labels }) => Labels[RUN_LABEL]?.startsWith(prefix))
@@ -35,7 +35,7 @@ export async function capacityFor(prefix: string): Promise<number> {
   const capacity = { cores: Math.min(info.NCPU, availableParallelism()), memoryBytes: info.MemTotal }
   if (!(cost.cpuSeconds > 0 && capacity.cores > 0)) return 1
   const otherSubnets = await requireSubnets(docker).catch(() => [])
-  return Math.min(clustersThatFit(cost, capacity), 1 + otherSubnets.length)
+  return Math.min(clustersThatFit(cost, { ...capacity, ...(!countsCores && { cores: Infinity }) }), 1 + otherSubnets.length)
 }
 
 async function costOf(container: Docker.Container): Promise<Cost> {

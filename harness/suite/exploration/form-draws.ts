@@ -6,8 +6,10 @@ import { asSentence, capitalized } from '../../../reports/format.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
 import { isFinding } from '../../core/doubts/doubt.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
+import { nodesOfScenario } from '../../core/node-names.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, FollowUp } from '../../core/results/exploration.ts'
 import type { KnownAnomalies } from '../../core/results/suite-result.ts'
+import type { Variations } from '../../core/variations.ts'
 import { errorForReport } from '../../execute/error-text.ts'
 import { withProject } from '../../execute/guarantees/own-project.ts'
 import { type PreparedAttempt, prepareAttempts } from '../../execute/guarantees/prepare-attempts.ts'
@@ -22,6 +24,7 @@ import type { SearchSpace } from '../../scenario/exploration/search-space.ts'
 import type { FormsToDraw } from '../../scenario/exploration/turns.ts'
 import { measuredIn } from './measured-draw.ts'
 import { occurrencesInAttempt } from './occurrences.ts'
+import { eventsInLogs } from './seen-events.ts'
 
 export type Forms = FormsToDraw<PreparedAttempt> & Pick<ExplorationScope, 'untested'>
 
@@ -62,12 +65,12 @@ export function testOfForm({ spec }: PreparedAttempt): DrawnTest {
   return { ...script, nodes, faults: [], settings: [], form: formName(spec) }
 }
 
-type FormPlace = { readonly out: string; readonly known: KnownAnomalies | undefined }
+type FormPlace = { readonly out: string; readonly known: KnownAnomalies | undefined; readonly events?: Variations['events'] }
 
 /** Resolves with the try that counts, and with what it has shown. The tries that missed their situation are deleted. */
 export async function runForm(
   form: PreparedAttempt,
-  { out, known }: FormPlace,
+  { out, known, events }: FormPlace,
   observer: Observer,
 ): Promise<KeptTry & { readonly draw: Omit<DrawRecord, 'subject'> }> {
   const folders: string[] = []
@@ -86,7 +89,7 @@ export async function runForm(
   const draw = {
     test: testOfForm(form),
     command: record.replay,
-    events: [],
+    events: eventsInLogs(folder, nodesOfScenario(record.plan), events),
     clientSeconds: durationNs / 1e9,
     findings: occurrencesInAttempt(attempts, form, known),
     ...measuredIn(

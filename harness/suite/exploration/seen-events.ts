@@ -8,7 +8,16 @@ import type { FinishedRun } from '../../execute/finished-run.ts'
 import { linesOfLog } from '../../run/store/log-file.ts'
 import { COMMON_EVENTS } from '../../scenario/exploration/scope.ts'
 
-export function eventsIn({ record, directory }: FinishedRun, events: Variations['events'] = {}): readonly string[] {
+export function eventsIn({ record, directory }: FinishedRun, events?: Variations['events']): readonly string[] {
+  const { failovers = 0, restarts = 0 } = record.effort ?? {}
+  return [
+    ...eventsInLogs(directory, nodesOfScenario(record.scenario), events),
+    ...(failovers > 0 ? [COMMON_EVENTS.failover] : []),
+    ...(restarts > 0 ? [COMMON_EVENTS.restart] : []),
+  ]
+}
+
+export function eventsInLogs(directory: string, nodes: readonly string[], events: Variations['events'] = {}): readonly string[] {
   const unseen = new Map(Object.entries(events).map(([clause, pattern]) => [clause, regExpOf(pattern)]))
   const readLog = (node: string): void => {
     for (const { text } of linesOfLog(join(directory, 'nodes'), node)) {
@@ -17,11 +26,6 @@ export function eventsIn({ record, directory }: FinishedRun, events: Variations[
     }
   }
   // A log that could not be saved shows no event.
-  for (const node of nodesOfScenario(record.scenario)) unlessThrown(() => readLog(node), undefined)
-  const { failovers = 0, restarts = 0 } = record.effort ?? {}
-  return [
-    ...Object.keys(events).filter((clause) => !unseen.has(clause)),
-    ...(failovers > 0 ? [COMMON_EVENTS.failover] : []),
-    ...(restarts > 0 ? [COMMON_EVENTS.restart] : []),
-  ]
+  for (const node of nodes) unlessThrown(() => readLog(node), undefined)
+  return Object.keys(events).filter((clause) => !unseen.has(clause))
 }

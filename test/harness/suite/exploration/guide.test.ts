@@ -165,9 +165,10 @@ describe('the seeds of an exploration', () => {
 
 describe('a further cluster', () => {
   it.each([
-    ['starts if one more of the same cost leaves capacity', { share: 0.3, clusters: 1 }, 1, true],
-    ['does not start on a busy machine', { share: 0.5, clusters: 1 }, 1, false],
-    ['replaces one of two that left capacity', { share: 0.6, clusters: 2 }, 1, true],
+    ['starts while a third of the processors is idle', { share: 0.6, clusters: 1 }, 1, true],
+    ['does not start on a busy machine', { share: 0.7, clusters: 1 }, 1, false],
+    ['replaces one of two', { share: 1, clusters: 2 }, 1, true],
+    ['does not replace one of three that filled the machine', { share: 1, clusters: 3 }, 2, false],
     ['does not start beyond what fits into the engine', { share: 0.1, clusters: 3 }, 3, false],
     ['does not start before the load is known', undefined, 1, false],
   ])('%s', async (_, load, running, hasCapacity) => {
