@@ -141,6 +141,8 @@ export type ExplorationFinding = Occurrence & {
 
 export type OtherRun = Pick<Occurrence, 'unspecified' | 'ofTry' | 'bugs'> & {
   readonly workload: string
+  /** If set, `workload` names a form of `ordeal guarantees`. */
+  readonly isForm?: true
   readonly seed: number
   readonly folder?: string
   /** The sentence in which that run describes the finding. */

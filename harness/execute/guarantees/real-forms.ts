@@ -205,7 +205,11 @@ export class RealForms {
       ...(turn.earlier ? { triesBefore: turn.earlier.tries.length } : { yieldsIfShared: attemptInJob !== undefined }),
       ...(attemptInJob === undefined && { spare }),
     }
-    const observer = { ...this.#observer, onStarted: (prefix: string) => void this.#weigh(form, prefix) }
+    const onStarted = (prefix: string): void => {
+      this.#observer.onStarted?.(prefix)
+      void this.#weigh(form, prefix)
+    }
+    const observer = { ...this.#observer, onStarted }
     const busyShare = watchBusyShare()
     const ended = (attemptInJob ?? executeAttempt)(attempt, turn.label, out, observer)
       .then(

@@ -188,6 +188,7 @@ function otherRunOf([workload, alike]: readonly [string, readonly Seen[]]): Othe
   const { rows, headline, unspecified, ofTry } = finding
   return {
     workload,
+    ...(run.draw.test.form !== undefined && { isForm: true }),
     seed: run.seed,
     ...(run.folder && { folder: shownIn(run.folder, finding) }),
     what: rows[0]?.text ?? headline,

@@ -134,7 +134,8 @@ export function otherWorkloadsText({ otherWorkloads }: ExplorationFinding): stri
   const runs = otherWorkloads.map(
     ({ workload, seed, unspecified }) => `${workload} (seed ${seed}${unspecified ? ', which broke no promise' : ''})`,
   )
-  return `It also came under the ${runs.length === 1 ? 'workload' : 'workloads'} ${listed(runs)}, where it may have a different cause.`
+  const noun = otherWorkloads.some(({ isForm }) => isForm) ? 'test' : 'workload'
+  return `It also came under the ${noun}${runs.length === 1 ? '' : 's'} ${listed(runs)}, where it may have a different cause.`
 }
 
 type NeverReached = { readonly [what in 'events' | 'faults' | 'workloads']: readonly string[] }
@@ -151,8 +152,10 @@ function neverReached({ events, faults, workloads, tested }: ExplorationResult):
 
 export function neverReachedSentences(exploration: ExplorationResult): readonly string[] {
   const { events, faults, workloads } = neverReached(exploration)
+  // Ordeal does not count the failovers and restarts of a scenario.
+  const none = Object.keys(exploration.tested.forms ?? {}).length === 0 ? 'No run' : 'No random test'
   return [
-    ...events.map((clause) => `No run showed that ${clause}.`),
+    ...events.map((clause) => `${none} showed that ${clause}.`),
     ...(workloads.length === 0 ? [] : [`No run had the workload ${listed(workloads, 'or')}.`]),
     ...(faults.length === 0 ? [] : [`No run had the fault ${listed(faults, 'or')} in force.`]),
   ]

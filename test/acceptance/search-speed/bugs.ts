@@ -8,9 +8,11 @@ const TRACED = [
   [/^etcd/, /^crash-failed-to-find-local-id/, 'etcd#21966'],
   [/^etcd-3.5.12/, /^crash-.*nil-pointer-dereference-in-bbolt-tx-bucket/, 'etcd#18810'],
   [/^rabbitmq/, /^crash-bad-return-from-state-function/, 'ra#649'],
-  [/^rabbitmq/, /^crash-badmatch-in-ra-log-meta-init/, 'rabbitmq-power.md: meta.dets'],
+  [/^rabbitmq/, /^crash-(badmatch-in-ra-log-meta-init|mnesia-tm-crashed)/, 'rabbitmq-power.md: meta.dets'],
   [/^rabbitmq/, /^crash-segment-writer-segment-write/, 'rabbitmq-power.md: a torn header'],
   [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
+  [/^rabbitmq/, /^crash-function-clause-in-thoas-encode-value/, 'rabbitmq-management.md: the status of a queue'],
+  [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
 ]
 
 /** No traced bug needs the rules of POSIX, so it counts under any rules. Any other finding that may need them is ignored. */
