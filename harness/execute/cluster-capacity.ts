@@ -1,10 +1,14 @@
 /** Decides whether this machine can run one more cluster beside those of an exploration. Overload would cost conclusions. */
-import { LoadWatch } from '../runtime/host/busy-share.ts'
+import { LoadWatch, overloadText } from '../runtime/host/busy-share.ts'
 
 /** This is long enough to include a cluster's start or its checks, which cost more than its main phase. */
 const PERIOD_MS = 25_000
 /** A further cluster starts while those that run use at most this share of the processors. Their peaks then take turns. */
 const SHARE_MAX = 0.65
+/** The load counts only if all clusters have run for nearly the whole period, so that their number grows one at a time. */
+const UNMEASURED_MAX = 0.2
+/** After an overload, fewer clusters run for this long. */
+const BACK_OFF_MS = 600_000
 
 export class ClusterCapacity {
   readonly #load: Pick<LoadWatch, 'look'>
@@ -12,6 +16,7 @@ export class ClusterCapacity {
   /** How many clusters fit by the engine's memory and subnets. It is 1 until the first cluster has been weighed. */
   #fitting = 1
   #isWeighed = false
+  #backOff = { clusters: Infinity, untilMs: Infinity }
 
   constructor(
     load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS),
@@ -31,7 +36,12 @@ export class ClusterCapacity {
   /** Other work on the machine counts as a cost of the clusters, so a busy machine gets no further one. */
   hasCapacity(running: number): boolean {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
-    return running < this.#fitting && (share / clusters) * running <= SHARE_MAX
+    const nowMs = performance.now()
+    if (nowMs > this.#backOff.untilMs) this.#backOff = { clusters: Infinity, untilMs: Infinity }
+    // Clients that start a process for each request can overload the machine only while faults last.
+    if (running > 1 && overloadText() !== undefined) this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
+    const isMeasured = running - clusters <= UNMEASURED_MAX
+    return running < Math.min(this.#fitting, this.#backOff.clusters) && isMeasured && (share / clusters) * running <= SHARE_MAX
   }
 }
 

@@ -1,4 +1,6 @@
-import { describe, expect, it } from 'vitest'
+import { syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterCapacity } from '../../../../harness/execute/cluster-capacity.ts'
 import { ExplorationGuide } from '../../../../harness/suite/exploration/guide.ts'
 import { Scheduler } from '../../../../harness/suite/scheduler.ts'
@@ -163,15 +165,37 @@ describe('the seeds of an exploration', () => {
   })
 })
 
+function setLoad(load) {
+  const loadavg = vi.spyOn(os, 'loadavg').mockReturnValue([load, 0, 0])
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    loadavg.mockRestore()
+    syncBuiltinESMExports()
+  })
+}
+
 describe('a further cluster', () => {
+  it('does not start for a while after the machine was overloaded', async () => {
+    const capacity = new ClusterCapacity({ look: () => ({ share: 0.2, clusters: 2 }) }, async () => 3)
+    await capacity.weigh('prefix')
+    setLoad(0)
+    expect(capacity.hasCapacity(2)).toBe(true)
+    setLoad(9_000)
+    capacity.hasCapacity(2)
+    setLoad(0)
+    expect(capacity.hasCapacity(1)).toBe(false)
+  })
+
   it.each([
     ['starts while a third of the processors is idle', { share: 0.6, clusters: 1 }, 1, true],
     ['does not start on a busy machine', { share: 0.7, clusters: 1 }, 1, false],
     ['replaces one of two', { share: 1, clusters: 2 }, 1, true],
     ['does not replace one of three that filled the machine', { share: 1, clusters: 3 }, 2, false],
     ['does not start beyond what fits into the engine', { share: 0.1, clusters: 3 }, 3, false],
+    ['does not start before the last one has been measured', { share: 0.2, clusters: 1.1 }, 2, false],
     ['does not start before the load is known', undefined, 1, false],
   ])('%s', async (_, load, running, hasCapacity) => {
+    setLoad(0)
     const capacity = new ClusterCapacity({ look: () => load }, async () => 3)
     expect(capacity.hasCapacity(running)).toBe(false)
     await capacity.weigh('prefix')
