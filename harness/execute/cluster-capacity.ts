@@ -39,9 +39,14 @@ export class ClusterCapacity {
     const nowMs = performance.now()
     if (nowMs > this.#backOff.untilMs) this.#backOff = { clusters: Infinity, untilMs: Infinity }
     // Clients that start a process for each request can overload the machine only while faults last.
-    if (running > 1 && overloadText() !== undefined) this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
+    if (running > 1 && overloadText() !== undefined)
+      this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
     const isMeasured = running - clusters <= UNMEASURED_MAX
-    return running < Math.min(this.#fitting, this.#backOff.clusters) && isMeasured && (share / clusters) * running <= SHARE_MAX
+    return (
+      running < Math.min(this.#fitting, this.#backOff.clusters) &&
+      isMeasured &&
+      (share / clusters) * running <= SHARE_MAX
+    )
   }
 }
 

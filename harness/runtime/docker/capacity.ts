@@ -35,7 +35,10 @@ export async function capacityFor(prefix: string, countsCores = true): Promise<n
   const capacity = { cores: Math.min(info.NCPU, availableParallelism()), memoryBytes: info.MemTotal }
   if (!(cost.cpuSeconds > 0 && capacity.cores > 0)) return 1
   const otherSubnets = await requireSubnets(docker).catch(() => [])
-  return Math.min(clustersThatFit(cost, { ...capacity, ...(!countsCores && { cores: Infinity }) }), 1 + otherSubnets.length)
+  return Math.min(
+    clustersThatFit(cost, { ...capacity, ...(!countsCores && { cores: Infinity }) }),
+    1 + otherSubnets.length,
+  )
 }
 
 async function costOf(container: Docker.Container): Promise<Cost> {

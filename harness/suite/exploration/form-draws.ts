@@ -65,7 +65,11 @@ export function testOfForm({ spec }: PreparedAttempt): DrawnTest {
   return { ...script, nodes, faults: [], settings: [], form: formName(spec) }
 }
 
-type FormPlace = { readonly out: string; readonly known: KnownAnomalies | undefined; readonly events?: Variations['events'] }
+type FormPlace = {
+  readonly out: string
+  readonly known: KnownAnomalies | undefined
+  readonly events?: Variations['events']
+}
 
 /** Resolves with the try that counts, and with what it has shown. The tries that missed their situation are deleted. */
 export async function runForm(

@@ -17,7 +17,11 @@ export function eventsIn({ record, directory }: FinishedRun, events?: Variations
   ]
 }
 
-export function eventsInLogs(directory: string, nodes: readonly string[], events: Variations['events'] = {}): readonly string[] {
+export function eventsInLogs(
+  directory: string,
+  nodes: readonly string[],
+  events: Variations['events'] = {},
+): readonly string[] {
   const unseen = new Map(Object.entries(events).map(([clause, pattern]) => [clause, regExpOf(pattern)]))
   const readLog = (node: string): void => {
     for (const { text } of linesOfLog(join(directory, 'nodes'), node)) {

@@ -12,6 +12,7 @@ const TRACED = [
   [/^rabbitmq/, /^crash-segment-writer-segment-write/, 'rabbitmq-power.md: a torn header'],
   [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
   [/^rabbitmq/, /^crash-function-clause-in-thoas-encode-value/, 'rabbitmq-management.md: the status of a queue'],
+  [/^rabbitmq/, /^crash-function-clause-in-proplists-get-keys/, 'rabbitmq-management.md: the list of nodes'],
   [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
 ]
 
