@@ -57,7 +57,8 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     for (const line of substitutesOf({ ...scenario, refusals }, system)) printMessage(`warning: ${line}`)
     return prepared
   }
-  const fromOptions = paths.length === 0 ? [await prepare(await loadPreparerWithRisks(choices, trustPlugins))] : []
+  const preparer = paths.length === 0 ? await loadPreparerWithRisks(choices, trustPlugins) : undefined
+  const fromOptions = preparer === undefined ? [] : [await prepare(preparer)]
   const tasks = fromOptions.map((prepared): Repetition => ({ kind: 'run', prepared }))
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
@@ -65,14 +66,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     const { prepareRepetition } = await import('../../execute/repetition.ts')
     tasks.push(await prepareRepetition(path, choices, { trustPlugins, onMessage: printMessage, prepare }))
   }
-  if (reruns > 0 && tasks.some(({ kind }) => kind === 'attempt'))
-    throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a scenario', {
-      hint: `Use \`ordeal guarantees\` with --repeat ${reruns}. The command is under \`replay\` in record.json.`,
-    })
-  if (reruns > 0 && fromOptions.some(({ trials }) => trials))
-    throw new UsageError('NOT_TOGETHER', `--confirm repeats one run, and --nemesis ${options.nemesis} makes several`, {
-      hint: `Leave it out, and confirm one of them afterwards: ordeal run FOLDER --confirm ${reruns}`,
-    })
+  if (reruns > 0) requireConfirmable(tasks, reruns, options)
   if (dryRun) {
     for (const task of tasks) await printDryRun(task, out, json)
     return EXIT.valid
@@ -81,16 +75,30 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
   const sought = paths.map(findingsStoredIn)
   const exitCodes: number[] = []
   for (const [i, task] of tasks.entries()) {
-    const once = () => executeAndPrint(task, out, reruns, { json, verbose, open })
+    // Unless the user has given a seed or a folder, each further run draws its own.
+    const taskOf = async (number: number): Promise<Repetition> =>
+      preparer && number > 0 ? { kind: 'run', prepared: await prepare(preparer) } : task
+    const once = async (number: number) => executeAndPrint(await taskOf(number), out, reruns, { json, verbose, open })
     exitCodes.push(...(await repeated(once, readOption(options, 'repeat') ?? 1, sought[i] ?? [])))
     if (wasInterrupted()) return exitCodeAfter('SIGINT')
   }
   return worstExitCode(exitCodes)
 }
 
+function requireConfirmable(tasks: readonly Repetition[], reruns: number, { nemesis }: ScenarioOptions): void {
+  if (tasks.some(({ kind }) => kind === 'attempt'))
+    throw new UsageError('BAD_OPTION', '--confirm does not apply to an attempt of a scenario', {
+      hint: `Use \`ordeal guarantees\` with --repeat ${reruns}. The command is under \`replay\` in record.json.`,
+    })
+  if (tasks.some((task) => task.kind === 'run' && task.prepared.trials))
+    throw new UsageError('NOT_TOGETHER', `--confirm repeats one run, and --nemesis ${nemesis} makes several`, {
+      hint: `Leave it out, and confirm one of them afterwards: ordeal run FOLDER --confirm ${reruns}`,
+    })
+}
+
 /** Resolves with the exit codes, and says how often each finding came. `sought` has those of the stored run. */
 async function repeated(
-  once: () => Promise<Ended>,
+  once: (number: number) => Promise<Ended>,
   times: number,
   sought: readonly string[],
 ): Promise<readonly number[]> {
@@ -99,7 +107,7 @@ async function repeated(
   try {
     while (exitCodes.length < times && !wasInterrupted()) {
       if (times > 1) printMessage(`run ${exitCodes.length + 1} of ${times}`)
-      const { exitCode, record } = await once()
+      const { exitCode, record } = await once(exitCodes.length)
       exitCodes.push(exitCode)
       if (record !== undefined) tally.note(record)
     }

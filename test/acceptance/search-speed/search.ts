@@ -52,7 +52,7 @@ function clocks() {
   return { all, busy: all - total(({ idle }) => idle), children: (+fields[13] + +fields[14]) / TICKS_A_SECOND }
 }
 
-export function figuresOf(lines) {
+function figuresOf(lines) {
   const entries = lines.filter((line) => 'seed' in line)
   const isFirst = (entry) => entries.find(({ seed }) => seed === entry.seed) === entry
   const draws = entries.filter((entry) => isFirst(entry) && !entry.cutOff)

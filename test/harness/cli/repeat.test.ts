@@ -15,3 +15,8 @@ it('a repeated run says how often its finding came, also if it never did', async
     expect.stringContaining('lost-write did not come again in 1 run'),
   ])
 })
+
+it('each repetition without a seed draws its own', async () => {
+  const { stdout } = await ordealHere(['run', '--nemesis=none', '--time=1s', '--repeat=2', '--out', temporaryFolder()])
+  expect(new Set(stdout.match(/seed \d+/g)).size).toBe(2)
+})

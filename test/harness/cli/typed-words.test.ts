@@ -37,7 +37,7 @@ describe('a mistake gets its remedy', () => {
     ['run --time-limit 30', 'Write --time 30s\n'],
     ['run --time-limit=2m', 'Write --time 2m\n'],
     ['run --nemesis-interval 5', 'Write --fault-time 5s --quiet-time 5s\n'],
-    ['run --test-count 3', 'npx ordeal suite FILE --seeds 1..3\n'],
+    ['run --test-count 3', 'Write --repeat 3\n'],
     ['guarantees --test-count 3', 'Write --repeat 3\n'],
     ['run --nodes-file nodes', '--nodes 5 sets their number'],
     ['run --bug leader-local-read', 'write --set bug=leader-local-read\n'],

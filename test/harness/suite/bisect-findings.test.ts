@@ -16,7 +16,7 @@ const HEALTHY = validRun().record
 const failing = (code) => ({ ...HEALTHY, verdict: 'unknown', results: [undecided('servers', because(code, code))] })
 const crashed = (name) => ({
   ...HEALTHY,
-  crashes: { found: [{ name, error: 'badmatch', frames: [], counts: { n1: 1 }, first: { node: 'n1' } }] },
+  crashes: { found: [{ name, error: 'badmatch', frames: [], counts: { n1: 1 }, first: { node: 'n1', lines: [] } }] },
 })
 
 /** Each record is the result of one version. `stored` is the run that is bisected, if there is one. */

@@ -32,7 +32,7 @@ it('a journal that cannot be read is named, and not continued', () => {
 })
 
 it('a continued exploration gives up only after as many errors as make its result incomplete', () => {
-  const guide = { nextFollowUp() {}, avoids: () => false }
+  const guide = { nextFollowUp() {}, rate: () => 'good' }
   const scheduler = new Scheduler([{ leastMs: 0, exploration: { guide } }], {
     shard,
     budgetMs: 1e9,

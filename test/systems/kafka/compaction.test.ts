@@ -99,7 +99,7 @@ describe('the retention of tombstones', () => {
   ])('is named as untested if it exceeds the longest absence (%s for %i s)', (type, seconds, count) => {
     const subject = { system: kafka, scenario: compacted('topic.delete.retention.ms=5000') }
     const faults = [
-      { type, phases: { applied: 1e9, healed: (1 + seconds) * 1e9 } },
+      { type, nodes: ['n1'], phases: { applied: 1e9, healed: (1 + seconds) * 1e9 } },
       { type, phases: {} },
     ]
     expect(untestedSettings(subject, undefined, faults)).toHaveLength(count)
