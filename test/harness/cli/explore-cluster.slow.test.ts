@@ -91,7 +91,7 @@ describe('ordeal explore on a real cluster', needs(LINUX), () => {
     expect(ofDraw.followUp.smallest.faults).toBe(0)
     expect(read(`runs/explore-store/${ofTry.example.folder}/report.html`)).toContain(ofTry.name)
     expect(stdout).toContain('It came in a try')
-    expect(read('runs/explore-store/index.html')).toMatch(/ordeal run \S+ --trust-plugins/)
+    expect(read('runs/explore-store/index.html')).toMatch(/ordeal run \S+ --repeat 5 --trust-plugins/)
   })
 
   it.each([
