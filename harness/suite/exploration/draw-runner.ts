@@ -134,12 +134,16 @@ async function runDrawnForm(
   context: CellContext,
 ): Promise<CellRun> {
   const { out, root: _, keeps = () => true, ...observer } = context
-  const { record, folder, draw } = await runForm(
+  const { record, folder, draw, operations } = await runForm(
     form,
     { out, known: search.known, events: search.space.variations.events },
     observer,
   )
-  const run = judgedDraw({ seed, verdict: record.verdict }, { ...draw, subject: search.scope.subject }, search)
+  const run = judgedDraw(
+    { seed, verdict: record.verdict, figures: { operations } },
+    { ...draw, subject: search.scope.subject },
+    search,
+  )
   if (keeps(run)) return { ...run, folder }
   rmSync(folder, { recursive: true, force: true })
   return run

@@ -61,13 +61,11 @@ export class FollowUpOfFinding {
       const failed = await readFailedRun(stored, { anomaly: this.#finding.name, trustPlugins: true })
       const onTried = (tried: FinishedRun): void => this.#noteTry(tried, stored.scenario, observer)
       const onKept = (best: ShrunkPlan): void => this.#notePlan(best)
-      const endMs = performance.now() + budgetMs
-      const shrink = (run: FailedRun, share: number): Promise<ShrinkResult> => {
-        const budgetMs = share * (endMs - performance.now())
-        return shrinkRun(run, { out, budgetMs, freshTries: FRESH_TRIES, onTried, onKept }, observer)
-      }
       const covered = withoutFaults(failed, this.#finding.uncovered ?? [])
-      const shrunk = (covered && (await unlessMissed(shrink(covered, 1 / 2)))) ?? (await shrink(failed, 1))
+      // The tries without the uncovered faults come first, and get half of the time.
+      const options = { out, budgetMs: covered ? budgetMs / 2 : budgetMs, freshTries: FRESH_TRIES, onTried, onKept }
+      const shrink = (run: FailedRun): Promise<ShrinkResult> => shrinkRun(run, options, observer)
+      const shrunk = (covered && (await unlessMissed(shrink(covered)))) ?? (await shrink(failed))
       return { followed: this.#describedBy(shrunk), others: [...this.#others.values()] }
     } catch (error) {
       observer.signal?.throwIfAborted()

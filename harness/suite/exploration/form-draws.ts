@@ -22,6 +22,7 @@ import { readHistoryFile } from '../../run/store/reader.ts'
 import { HISTORY_FILE } from '../../run/store/store.ts'
 import type { SearchSpace } from '../../scenario/exploration/search-space.ts'
 import type { FormsToDraw } from '../../scenario/exploration/turns.ts'
+import { operationsIn } from '../run-figures.ts'
 import { measuredIn } from './measured-draw.ts'
 import { occurrencesInAttempt } from './occurrences.ts'
 import { eventsInLogs } from './seen-events.ts'
@@ -76,7 +77,7 @@ export async function runForm(
   form: PreparedAttempt,
   { out, known, events }: FormPlace,
   observer: Observer,
-): Promise<KeptTry & { readonly draw: Omit<DrawRecord, 'subject'> }> {
+): Promise<KeptTry & { readonly draw: Omit<DrawRecord, 'subject'>; readonly operations: number }> {
   const folders: string[] = []
   const onBegun = (folder: string): void => {
     folders.push(folder)
@@ -89,7 +90,7 @@ export async function runForm(
   const { record, folder } = attempts.shown
   for (const missed of folders.filter((each) => resolve(each) !== resolve(folder)))
     rmSync(missed, { recursive: true, force: true })
-  const { faults, durationNs } = summarize(readHistoryFile(join(folder, HISTORY_FILE)).history)
+  const { faults, counts, durationNs } = summarize(readHistoryFile(join(folder, HISTORY_FILE)).history)
   const draw = {
     test: testOfForm(form),
     command: record.replay,
@@ -102,7 +103,7 @@ export async function runForm(
       record.doubts?.find((each) => !isFinding(each)),
     ),
   }
-  return { record, folder, draw }
+  return { record, folder, draw, operations: operationsIn([counts.all]) }
 }
 
 /** A form is as small as it can be, so its follow-up only counts how often the finding comes. It rejects only if it is aborted. */

@@ -39,7 +39,7 @@ const FAILURES: { readonly [code: string]: string } = {
 /** Anomalies have the ranks below these. */
 const RANKS = { failure: 1_000, crash: 2_000, observation: 3_000 }
 const EVIDENCE_LENGTH = 4_000
-const ROWS_SHOWN = ['promised', 'found', 'what', 'example', 'why']
+const ROWS_SHOWN = ['found', 'what', 'example', 'why']
 
 /** The worst finding comes first. */
 export function occurrencesIn(run: Pick<FinishedRun, 'record' | 'history'>, system: System): readonly Occurrence[] {

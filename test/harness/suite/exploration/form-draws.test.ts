@@ -42,14 +42,15 @@ it('an exploration ends no draw at a violation if an anomaly is known', async ()
 
 describe('a form that is drawn', () => {
   it('has no finding on a correct store, and counts its faults', async () => {
-    const { draw } = await runForm(simulated('none'), { out: temporaryFolder() }, {})
+    const { draw, operations } = await runForm(simulated('none'), { out: temporaryFolder() }, {})
+    expect(operations).toBeGreaterThan(0)
     expect([draw.test.form, draw.findings, draw.doubt, draw.confirmed > 0]).toEqual([FORM, [], undefined, true])
   })
 
   it('has one finding for a broken guarantee, which its follow-up counts', async () => {
     const form = simulated('no-conflict-truncation')
     const { draw, folder } = await runForm(form, { out: temporaryFolder() }, {})
-    expect(draw.findings).toMatchObject([{ kind: 'anomaly', rows: [{ label: 'promised' }, { label: 'found' }, {}] }])
+    expect(draw.findings).toMatchObject([{ kind: 'anomaly', rows: [{ label: 'found' }, {}] }])
     const followUp = await repeatForm(form, { name: draw.findings[0].name, folder, budgetMs: 60_000 }, {})
     expect(followUp).toEqual({ tries: 3, hits: 3 })
   })
