@@ -16,7 +16,7 @@ export class ClusterCapacity {
   /** How many clusters fit by the engine's memory and subnets. It is 1 until the first cluster has been weighed. */
   #fitting = 1
   #isWeighed = false
-  #backOff = { clusters: Infinity, untilMs: Infinity }
+  #backOff = { clusters: 0, untilMs: 0 }
 
   constructor(
     load: Pick<LoadWatch, 'look'> = new LoadWatch(PERIOD_MS),
@@ -37,20 +37,16 @@ export class ClusterCapacity {
   hasCapacity(running: number): boolean {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
     const nowMs = performance.now()
-    if (nowMs > this.#backOff.untilMs) this.#backOff = { clusters: Infinity, untilMs: Infinity }
-    // Clients that start a process for each request can overload the machine only while faults last.
+    // Some clients overload the machine only during faults, so one overload lowers the number of clusters for a while.
     if (running > 1 && overloadText() !== undefined)
       this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
+    const allowed = nowMs < this.#backOff.untilMs ? this.#backOff.clusters : Infinity
     const isMeasured = running - clusters <= UNMEASURED_MAX
-    return (
-      running < Math.min(this.#fitting, this.#backOff.clusters) &&
-      isMeasured &&
-      (share / clusters) * running <= SHARE_MAX
-    )
+    return running < Math.min(this.#fitting, allowed) && isMeasured && (share / clusters) * running <= SHARE_MAX
   }
 }
 
-/** The measured load says more about the processors than the cost of a start does. */
+/** Only memory and subnets count here, because `hasCapacity` measures how busy the processors really are. */
 async function capacityOfEngine(prefix: string): Promise<number> {
   return (await import('../runtime/docker/capacity.ts')).capacityFor(prefix, false)
 }

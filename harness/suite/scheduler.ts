@@ -189,7 +189,7 @@ export class Scheduler {
     return exploration !== undefined && seeds === undefined && this.#options.budgetMs !== undefined
   }
 
-  /** The draws of an exploration differ too much for a mean. Its guide knows how long each will take. */
+  /** Returns the time that must be left for the cell's next run. An exploration needs no estimate, since its guide skips a seed that would not fit. */
   #neededMs(cell: Progress): number {
     return this.#replacesSeeds(cell) && cell.verdicts > 0 ? 0 : expectedMs(cell)
   }

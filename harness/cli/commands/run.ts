@@ -71,7 +71,7 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     for (const task of tasks) await printDryRun(task, out, json)
     return EXIT.valid
   }
-  // The link `latest` will soon point to another run.
+  // The stored findings are read before any run begins, because a new run moves the link runs/latest.
   const sought = paths.map(findingsStoredIn)
   const exitCodes: number[] = []
   for (const [i, task] of tasks.entries()) {

@@ -189,7 +189,7 @@ export function isNamedBySymptom({ kind }: Occurrence): boolean {
   return kind !== 'crash'
 }
 
-/** Returns the workload as its system has declared it, such as 'log-transactions client=java', or else the form. */
+/** Returns the workload as its system has declared it, such as 'log-transactions client=java'. A form of `ordeal guarantees` gives its own name. */
 export function declaredWorkload({ workload, workloadSettings = [], form }: DrawnTest): string {
   return form ?? [workload, ...workloadSettings].join(' ')
 }

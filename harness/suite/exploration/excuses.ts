@@ -24,7 +24,7 @@ type Circumstances = Pick<Occurrence, 'faultsBefore' | 'unspecified' | 'uncovere
 
 /** A replica needs about this long to reconnect and to catch up after a fault. */
 const CATCH_UP_MS = 2_000
-/** A crash is put down to an uncovered fault only if the misses without that fault are less likely than this to be luck. */
+/** A crash may stay away from a try by chance. A fault counts as needed only if the chance of all misses without it is at most this. */
 const LUCK_MAX = 0.1
 
 export function circumstancesOf(finding: Named, run: Judged, system: System): Circumstances {

@@ -32,7 +32,7 @@ export type GuideParts = Judging & {
   testOf(seed: number): DrawnTest
   /** Returns false if the test needs an image or a kernel feature that this machine lacks, or a workload that does not fit. */
   isPossible(seed: number): boolean
-  /** If all tests may lack memory, they still run, so that their warning says what to change. */
+  /** Returns true if the test may need more memory than there is. It then runs only if no other fits, and warns the user. */
   lacksMemory?(seed: number): boolean
 }
 
@@ -62,8 +62,7 @@ export class ExplorationGuide implements Guide {
   rate(seed: number, leftMs: number, budgetMs: number): ReturnType<Guide['rate']> {
     const test = this.#parts.testOf(seed)
     const neededMs = test.timeMs + this.#overheadMs()
-    const owesFollowUp =
-      this.#pending().length > 0 && FOLLOW_UP_SHARE * budgetMs - this.#followUpMs >= FOLLOW_UP_MS.least
+    const owesFollowUp = this.#pending().length > 0 && this.#unusedMs(budgetMs) >= FOLLOW_UP_MS.least
     const keptMs = owesFollowUp && leftMs >= FOLLOW_UP_MS.least + CLOSING_MS ? FOLLOW_UP_MS.least + CLOSING_MS : 0
     if (neededMs > leftMs - keptMs || !this.#parts.isPossible(seed)) return 'impossible'
     const isAvoided =
@@ -75,9 +74,9 @@ export class ExplorationGuide implements Guide {
 
   nextFollowUp(leftMs: number, budgetMs: number): FollowUpOrder | undefined {
     const pending = this.#following === undefined ? this.#pending() : []
-    const unusedMs = FOLLOW_UP_SHARE * budgetMs - this.#followUpMs
+    const unusedMs = this.#unusedMs(budgetMs)
     const earnedMs = (this.#searchMs * FOLLOW_UP_SHARE) / (1 - FOLLOW_UP_SHARE) - this.#followUpMs
-    // At the end, no later draw can earn the rest of the share.
+    // Follow-ups normally wait until the draws have had twice their time. Near the end of the budget they may use their whole share.
     const isEnding = leftMs <= unusedMs + CLOSING_MS + this.#usualRunMs()
     const creditMs = isEnding ? unusedMs : Math.min(earnedMs, unusedMs)
     const usableMs = Math.min(creditMs, leftMs - CLOSING_MS)
@@ -135,6 +134,11 @@ export class ExplorationGuide implements Guide {
       return hits.length / draws.filter(({ features }) => needed.isSubsetOf(features)).length
     })
     return Math.max(0, ...chances)
+  }
+
+  /** Returns the part of the follow-ups' share of the budget that they have not used yet. */
+  #unusedMs(budgetMs: number): number {
+    return FOLLOW_UP_SHARE * budgetMs - this.#followUpMs
   }
 
   /** All forms need a leader that ordeal can steer. If the first ones reached nothing, the others will not either. */

@@ -52,10 +52,11 @@ export function occurrencesIn(run: Pick<FinishedRun, 'record' | 'history'>, syst
     const failure = failureOfRun(record, history, others.length === 0 ? undefined : Object.fromEntries(others))
     return ofAnomaly(broken.find((each) => each.name === name) ?? { name }, failure)
   })
+  const exposure = exposureOf(record)
   return [...anomalies, ...ofServers(record, record.scenario)]
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => ({
-      ...withBugs(symptom, system, exposureOf(record)),
+      ...withBugs(symptom, system, exposure),
       ...circumstancesOf(symptom, run, system),
     }))
 }

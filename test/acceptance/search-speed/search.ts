@@ -28,7 +28,7 @@ export function search(root, subject, out) {
       cwd: out,
       stdio: ['ignore', 2, 2],
     })
-  // A budget this short only gets the images.
+  // Images are built before the budget begins. A first search of 1 ms builds them, so that their cost is not measured.
   explore('--budget=1ms', '--out=images')
   const before = clocks()
   explore(`--budget=${MINUTES}m`, `--first-seed=${FIRST_SEED}`, '--out=search')
