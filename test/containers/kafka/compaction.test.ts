@@ -9,6 +9,8 @@ describeWithEngine('a compacted topic of Kafka', () => {
     const { exitCode, stdout, stderr } = await ordeal([...args, ...set.flatMap((each) => ['--set', each])])
     expect(exitCode, stderr).toBe(1)
     const { anomalies, stats } = JSON.parse(stdout).results.find(({ checker }) => checker === 'tables')
-    expect([anomalies.map(({ name }) => name), stats.replicas]).toEqual([['deleted-key-returned'], ['n1', 'n2', 'n3']])
+    // The replicas may also differ on a write whose outcome is unknown, if the fault happened to interrupt one.
+    const names = anomalies.map(({ name }) => name).filter((name) => name !== 'states-differ')
+    expect([names, stats.replicas]).toEqual([['deleted-key-returned'], ['n1', 'n2', 'n3']])
   }, 300_000)
 })

@@ -12,6 +12,7 @@ import { projectPreview } from '../../../harness/scenario/attach-option.ts'
 import { drawTest } from '../../../harness/scenario/exploration/draw-test.ts'
 import { scopeOf } from '../../../harness/scenario/exploration/scope.ts'
 import { loadSearchSpace } from '../../../harness/scenario/exploration/search-space.ts'
+import { turnOf } from '../../../harness/scenario/exploration/turns.ts'
 import { loadRunPreparer } from '../../../harness/scenario/prepare-run.ts'
 import { asTyped } from '../../../harness/suite/cell-options.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
@@ -50,7 +51,7 @@ describe('a compose file', needs(COMPOSE), () => {
     const space = await loadSearchSpace({ compose, port: '1', client: ECHO, powerLoss: true })
     expect(scopeOf(space).subject).toBe(`the project in ${compose}`)
     for (const seed of [0, 1, 2, 3]) {
-      const { options, test } = drawTest(space, seed)
+      const { options, test } = drawTest(space, seed, turnOf(seed, { early: [], others: [] }))
       expect((await loadRunPreparer(options)).prepareOffline(seed).scenario.nodes).toBe(test.nodes)
     }
   })

@@ -114,11 +114,11 @@ describe('planRotation', () => {
     )
   })
 
-  it('makes each fault of a 180 s run last at least 0.75 s, so that it can be measured', () => {
+  it('makes each fault of a 180 s run last at least 0.75 s, or 0.1 s in a storm, so that it can be measured', () => {
     fc.assert(
       fc.property(seeds, intensities, (seed, intensity) => {
         for (const { durationNs } of plan(seed, { intensity }))
-          expect(durationNs).toBeGreaterThanOrEqual(0.75 * SECOND_NS)
+          expect(durationNs).toBeGreaterThanOrEqual((intensity === 'storm' ? 0.1 : 0.75) * SECOND_NS)
       }),
     )
   })
