@@ -206,13 +206,13 @@ async function runFollowUp(
   // The tries are no runs of the suite, so nobody needs to hear of their folders.
   const observer = { ...context, onBegun() {} }
   const drawn = search.drawOf(run.seed)
+  const fails = (each: Occurrence): boolean => failsExploration(each, search)
   if ('form' in drawn) {
-    const followUp = await repeatForm(drawn.form, { name, folder, known: search.known, budgetMs }, observer)
-    return runWith({ followed: { ...finding, followUp }, others: [] })
+    const place = { folder, known: search.known, budgetMs, found, fails }
+    return runWith(await repeatForm(drawn.form, finding, place, observer))
   }
   const { system } = search.space.preparer
   const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
-  const fails = (each: Occurrence): boolean => failsExploration(each, search)
   return runWith(
     await new FollowUpOfFinding(finding, { folder, system, found, fails, onProgress }).run(budgetMs, observer),
   )

@@ -23,17 +23,20 @@ import { occurrencesIn } from './occurrences.ts'
 /** An exploration has minutes for a finding, which are better spent on removing faults than on an exact rate. */
 const FRESH_TRIES = 2
 const SHRUNK_FOLDER = 'shrunk'
-const TRIES_FOLDER = 'tries'
+export const TRIES_FOLDER = 'tries'
 
 /** `others` are the findings that the tries showed, and that the exploration did not have. */
 export type Followed = { readonly followed: Occurrence; readonly others: readonly Occurrence[] }
 
-type FollowedDraw = {
-  readonly folder: string
-  readonly system: System
+export type FoundSoFar = {
   /** The labels of the findings that the exploration has already. */
   readonly found: readonly string[]
   readonly fails: (finding: Occurrence) => boolean
+}
+
+type FollowedDraw = FoundSoFar & {
+  readonly folder: string
+  readonly system: System
   readonly onProgress: (soFar: Followed) => void
 }
 
@@ -97,7 +100,7 @@ export class FollowUpOfFinding {
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
     const { uncovered: __, unspecified: ___, ...promised } = this.#finding
     if (again !== undefined && !again.uncovered && !again.unspecified) this.#finding = promised
-    const fresh = this.#newAmong(shown)
+    const fresh = newAmong(shown, { followed: this.#finding, others: [...this.#others.values()] }, this.#draw)
     if (fresh.length === 0) return
     const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
     const directory = join(this.#draw.folder, ofTry)
@@ -105,18 +108,6 @@ export class FollowUpOfFinding {
     withReports({ ...tried, directory }, undefined, observer)
     for (const each of fresh) this.#others.set(each.name, { ...each, ofTry })
     this.#draw.onProgress(this.#soFar())
-  }
-
-  #newAmong(shown: readonly Occurrence[]): readonly Occurrence[] {
-    const labels = new Set([this.#finding.name, ...this.#draw.found, ...this.#others.values().map(labelOf)])
-    const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
-    // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
-    const old = [this.#finding, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
-    const { fails } = this.#draw
-    // If the old anomaly is known or unspecified, a new one that breaks a promise is kept, or the exploration would wrongly pass.
-    const mayBeSymptom = (each: Occurrence): boolean =>
-      each.kind === 'anomaly' && old.some((earlier) => fails(earlier) || !fails(each))
-    return shown.filter((each) => !isOld(each) && !mayBeSymptom(each))
   }
 
   /** The small run describes the finding from now on. */
@@ -141,6 +132,22 @@ export class FollowUpOfFinding {
       followUp: { tries: shrunk.tries, smallest },
     }
   }
+}
+
+/** Returns the findings of a try that neither the exploration nor the earlier tries have shown. */
+export function newAmong(
+  shown: readonly Occurrence[],
+  { followed, others }: Followed,
+  { found, fails }: FoundSoFar,
+): readonly Occurrence[] {
+  const labels = new Set([followed.name, ...found, ...others.map(labelOf)])
+  const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
+  // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
+  const old = [followed, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
+  // If the old anomaly is known or unspecified, a new one that breaks a promise is kept, or the exploration would wrongly pass.
+  const mayBeSymptom = (each: Occurrence): boolean =>
+    each.kind === 'anomaly' && old.some((earlier) => fails(earlier) || !fails(each))
+  return shown.filter((each) => !isOld(each) && !mayBeSymptom(each))
 }
 
 function isMiss(error: unknown): boolean {

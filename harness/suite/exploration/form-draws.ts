@@ -1,13 +1,13 @@
 /** Runs the forms of `ordeal guarantees` as draws of an exploration. One may find in half a minute what hours of random faults miss. */
-import { rmSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { cpSync, rmSync } from 'node:fs'
+import { basename, join, posix, resolve } from 'node:path'
 import type { FormAttempts, KeptTry } from '../../../reports/form-attempts.ts'
 import { asSentence, capitalized } from '../../../reports/format.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
 import { isFinding } from '../../core/doubts/doubt.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
-import type { DrawnTest, DrawRecord, ExplorationScope, FollowUp } from '../../core/results/exploration.ts'
+import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
 import type { KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { Variations } from '../../core/variations.ts'
 import { errorForReport } from '../../execute/error-text.ts'
@@ -23,6 +23,7 @@ import { HISTORY_FILE } from '../../run/store/store.ts'
 import type { SearchSpace } from '../../scenario/exploration/search-space.ts'
 import type { FormsToDraw } from '../../scenario/exploration/turns.ts'
 import { operationsIn } from '../run-figures.ts'
+import { type Followed, type FoundSoFar, newAmong, TRIES_FOLDER } from './follow-up.ts'
 import { measuredIn } from './measured-draw.ts'
 import { occurrencesInAttempt } from './occurrences.ts'
 import { eventsInLogs } from './seen-events.ts'
@@ -32,7 +33,7 @@ export type Forms = FormsToDraw<PreparedAttempt> & Pick<ExplorationScope, 'untes
 /** A script ends by itself, after about this long. */
 const USUAL_FORM_MS = 20_000
 const REPEATS = 3
-const TRIES_FOLDER = 'tries'
+const UNDER_WAY_FOLDER = 'trying'
 /** A form has its own operations, faults and length, so it is not what a user means who gives one of these. */
 const OF_RANDOM_TESTS = ['nemesis', 'workload', 'time', 'maxOutage'] as const
 
@@ -106,26 +107,38 @@ export async function runForm(
   return { record, folder, draw, operations: operationsIn([counts.all]) }
 }
 
-/** A form is as small as it can be, so its follow-up only counts how often the finding comes. It rejects only if it is aborted. */
+type FollowedForm = FoundSoFar & Pick<FormPlace, 'known'> & { readonly folder: string; readonly budgetMs: number }
+
+/**
+ * A form is as small as it can be, so its follow-up only counts how often the finding comes. It keeps the tries that show a new finding,
+ * and rejects only if it is aborted.
+ */
 export async function repeatForm(
   form: PreparedAttempt,
-  { name, folder, known, budgetMs }: Pick<FormPlace, 'known'> & { name: string; folder: string; budgetMs: number },
+  finding: Occurrence,
+  { folder, known, budgetMs, ...soFar }: FollowedForm,
   observer: Observer,
-): Promise<FollowUp> {
-  const out = join(folder, TRIES_FOLDER)
+): Promise<Followed> {
+  const out = join(folder, UNDER_WAY_FOLDER)
   const timeUp = AbortSignal.timeout(Math.floor(budgetMs))
   const signal = observer.signal === undefined ? timeUp : AbortSignal.any([observer.signal, timeUp])
-  const tally = { tries: 0, hits: 0 }
+  const followUp: { tries: number; hits: number; error?: string } = { tries: 0, hits: 0 }
+  const others: Occurrence[] = []
   try {
-    for (; tally.tries < REPEATS; tally.tries++) {
-      const { draw } = await runForm(form, { out, known }, { ...observer, signal })
-      tally.hits += Number(draw.findings.some((each) => each.name === name))
+    for (; followUp.tries < REPEATS; followUp.tries++) {
+      const tried = await runForm(form, { out, known }, { ...observer, signal })
+      const { findings } = tried.draw
+      followUp.hits += Number(findings.some(({ name }) => name === finding.name))
+      const fresh = newAmong(findings, { followed: finding, others }, soFar)
+      const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.folder)}-${followUp.tries + 1}`)
+      if (fresh.length > 0) cpSync(tried.folder, join(folder, ofTry), { recursive: true })
+      others.push(...fresh.map((each) => ({ ...each, ofTry })))
     }
-    return tally
   } catch (error) {
     observer.signal?.throwIfAborted()
-    return timeUp.aborted || tally.tries > 0 ? tally : { ...tally, error: errorForReport(error) }
+    if (!timeUp.aborted && followUp.tries === 0) followUp.error = errorForReport(error)
   } finally {
     rmSync(out, { recursive: true, force: true })
   }
+  return { followed: { ...finding, followUp }, others }
 }

@@ -1,3 +1,4 @@
+import { globSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { prepareAttempts } from '../../../../harness/execute/guarantees/prepare-attempts.ts'
@@ -7,6 +8,7 @@ import { searchOf } from '../../../../harness/suite/exploration/search.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const FORM = 'uncommitted-write-rolled-back:leader-alone'
+const FIRST_FINDING = { found: [], fails: () => true, budgetMs: 60_000 }
 const formsFor = async (options) => formsOf(await loadSearchSpace(options))
 const simulated = (bug) => prepareAttempts([FORM], { system: 'raft-kv', set: [`bug=${bug}`] }, 1)[0]
 
@@ -51,7 +53,20 @@ describe('a form that is drawn', () => {
     const form = simulated('no-conflict-truncation')
     const { draw, folder } = await runForm(form, { out: temporaryFolder() }, {})
     expect(draw.findings).toMatchObject([{ kind: 'anomaly', rows: [{ label: 'found' }, {}] }])
-    const followUp = await repeatForm(form, { name: draw.findings[0].name, folder, budgetMs: 60_000 }, {})
-    expect(followUp).toEqual({ tries: 3, hits: 3 })
+    const { followed, others } = await repeatForm(form, draw.findings[0], { ...FIRST_FINDING, folder }, {})
+    expect([followed.followUp, others, readdirSync(folder).includes('tries')]).toEqual([
+      { tries: 3, hits: 3 },
+      [],
+      false,
+    ])
+  })
+
+  it('keeps the first try that shows another finding than the one that is followed', async () => {
+    const folder = temporaryFolder()
+    const crash = { name: 'crash-out-of-range', kind: 'crash' }
+    const form = simulated('no-conflict-truncation')
+    const { followed, others } = await repeatForm(form, crash, { ...FIRST_FINDING, folder }, {})
+    expect([followed.followUp, others]).toMatchObject([{ tries: 3, hits: 0 }, [{ kind: 'anomaly' }]])
+    expect(globSync('*/*/report.html', { cwd: folder })).toEqual([`${others[0].ofTry}/report.html`])
   })
 })
