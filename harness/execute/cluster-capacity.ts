@@ -4,11 +4,13 @@ import { LoadWatch, overloadText } from '../runtime/host/busy-share.ts'
 /** This is long enough to include a cluster's start or its checks, which cost more than its main phase. */
 const PERIOD_MS = 25_000
 /** A further cluster starts while those that run use at most this share of the processors. Their peaks then take turns. */
-const SHARE_MAX = 0.65
+const SHARE_MAX = 0.8
 /** The load counts only if all clusters have run for nearly the whole period, so that their number grows one at a time. */
 const UNMEASURED_MAX = 0.2
-/** After an overload, fewer clusters run for this long. */
-const BACK_OFF_MS = 600_000
+/** The load average also counts threads that wait for a slow disk, so it proves an overload only if the processors are this busy. */
+const SATURATED = 0.9
+/** After an overload, one cluster fewer runs for this long. The load average lags, so it is not read again until then. */
+const BACK_OFF_MS = 120_000
 
 export class ClusterCapacity {
   readonly #load: Pick<LoadWatch, 'look'>
@@ -38,11 +40,13 @@ export class ClusterCapacity {
     const { share = 1, clusters = 0 } = this.#load.look(running) ?? {}
     const nowMs = performance.now()
     // Some clients overload the machine only during faults, so one overload lowers the number of clusters for a while.
-    if (running > 1 && overloadText() !== undefined)
+    if (running > 1 && share >= SATURATED && nowMs >= this.#backOff.untilMs && overloadText() !== undefined)
       this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
     const allowed = nowMs < this.#backOff.untilMs ? this.#backOff.clusters : Infinity
     const isMeasured = running - clusters <= UNMEASURED_MAX
-    return running < Math.min(this.#fitting, allowed) && isMeasured && (share / clusters) * running <= SHARE_MAX
+    // Two clusters on saturated processors still do more than one, but a third would only slow them down.
+    const hasRoom = (share / clusters) * running <= SHARE_MAX && (share < SATURATED || running < 2)
+    return running < Math.min(this.#fitting, allowed) && isMeasured && hasRoom
   }
 }
 

@@ -24,7 +24,6 @@ import { clipped, LONGEST_SENTENCE } from '../../reports/visible.ts'
 import { type Doubt, nameOfDoubt } from '../core/doubts/doubt.ts'
 import type { History } from '../core/history/history.ts'
 import { expectedText } from '../core/option-values.ts'
-import { distinctFindings } from '../core/results/after-crash.ts'
 import { ANY_LOSS, groupedAnomaly } from '../core/results/anomaly-groups.ts'
 import { headlineOf } from '../core/results/anomaly-kinds.ts'
 import { ASSERTION_FAILED, areOnlyAssertions, assertionsIn } from '../core/results/assertion.ts'
@@ -36,7 +35,7 @@ import {
   meetsExpectation,
   rankedIn,
 } from '../core/results/expectation.ts'
-import { assertionWords } from '../core/results/finding.ts'
+import { assertionWords, failuresOf } from '../core/results/finding.ts'
 import { hasOnlyKnown, isKnown, listedName, type Named, releasedName, whatIsUndecided } from '../core/results/known.ts'
 import { byRank, consequencesOfLoss } from '../core/results/lead-anomaly.ts'
 import type { CheckedRecord } from '../core/results/open-questions.ts'
@@ -77,7 +76,7 @@ export function judgedRun(given: Found, { expected, known }: Asked, explain: () 
   const others = broken.filter((each) => !isKnown(each, known))
   const worst = others[0] ?? broken[0]
   const counted = worst && given.figures.totals && countingHeadline(given.figures.totals, worst)
-  const findings = records.flatMap(distinctFindings)
+  const findings = records.flatMap(failuresOf)
   const headline = worst ? (counted ?? headlineOf(worst)) : findings[0] && capitalized(findings[0].sentence)
   const figures = { ...given.figures, ...(headline && { headline }) }
   const forBaseline = { ...formerNamesOf(others), ...assertionsOf(records) }

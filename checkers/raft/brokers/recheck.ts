@@ -70,7 +70,7 @@ function namesOf({ members, atRest }: RaftEvidence, sends: readonly Send[], rece
     kept.flatMap(({ index, request }) => (request?.writes.some(({ value }) => acknowledged.has(value)) ? index : [])),
   )
   const skipsAcknowledged = ({ index, skipsFrom = index }: LogEntry): boolean =>
-    Array.from({ length: index - skipsFrom }, (_, i) => skipsFrom + i).some((each) => ofAcknowledged.has(each))
+    skipsFrom < index && ofAcknowledged.values().some((each) => each >= skipsFrom && each < index)
   const found = {
     'states-differ': atRest && kept.some(skipsAcknowledged),
     'lost-write': isWhole && sends.some(({ type, value }) => type === 'ok' && !inFiles.has(value)),

@@ -4,8 +4,10 @@ import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
 import { readOption } from '../../core/option-rows.ts'
+import { findingNamed } from '../../core/results/finding.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type FinishedRun, planPathIn } from '../../execute/finished-run.ts'
+import { withHiddenInRun } from '../../execute/hidden-anomalies.ts'
 import { pasteable } from '../../execute/pasteable.ts'
 import type { Repetition } from '../../execute/repetition.ts'
 import { confirmRun } from '../../execute/rerun.ts'
@@ -78,8 +80,10 @@ export async function run(args: readonly string[], typed: RunCommandOptions): Pr
     // Unless the user has given a seed or a folder, each further run draws its own.
     const taskOf = async (number: number): Promise<Repetition> =>
       preparer && number > 0 ? { kind: 'run', prepared: await prepare(preparer) } : task
-    const once = async (number: number) => executeAndPrint(await taskOf(number), out, reruns, { json, verbose, open })
-    exitCodes.push(...(await repeated(once, readOption(options, 'repeat') ?? 1, sought[i] ?? [])))
+    const own = sought[i] ?? []
+    const once = async (number: number) =>
+      executeAndPrint(await taskOf(number), out, reruns, { json, verbose, open }, own)
+    exitCodes.push(...(await repeated(once, readOption(options, 'repeat') ?? 1, own)))
     if (wasInterrupted()) return exitCodeAfter('SIGINT')
   }
   return worstExitCode(exitCodes)
@@ -117,7 +121,13 @@ async function repeated(
   return exitCodes
 }
 
-async function executeAndPrint(task: Repetition, out: string, reruns: number, output: Output): Promise<Ended> {
+async function executeAndPrint(
+  task: Repetition,
+  out: string,
+  reruns: number,
+  output: Output,
+  sought: readonly string[],
+): Promise<Ended> {
   if (task.kind === 'attempt')
     return (await import('./guarantees.ts')).repeatAttempt(task.prepared, out, output.json, output.open)
   const first =
@@ -136,7 +146,12 @@ async function executeAndPrint(task: Repetition, out: string, reruns: number, ou
     printRun(confirmed, output, writeRunReports(confirmed, MESSAGES), await tryToBundle(confirmed.directory))
   } else printRun(first, output, reportPath)
   if (output.open && reportPath !== undefined) openPage(reportPath)
-  return { exitCode: exitCodeOf(first.record), record: first.record }
+  // An exploration also lists the anomalies that others hide, so a finding that seems absent may be among those.
+  const mayBeHidden = task.kind === 'run' && sought.some((name) => !findingNamed(first.record, name))
+  return {
+    exitCode: exitCodeOf(first.record),
+    record: mayBeHidden ? withHiddenInRun(first, task.prepared) : first.record,
+  }
 }
 
 function notePlainWorkload(asked: string | undefined, chosen: string): void {

@@ -2,13 +2,18 @@
 import type { Crash } from '../crash.ts'
 import { distinctCrashes, wordsOf } from '../crashes/echoes.ts'
 import { type Doubt, doubtsOf, isFinding } from '../doubts/doubt.ts'
+import { nodesOfScenario } from '../node-names.ts'
 import type { RunRecord } from './record.ts'
 import { EXITED } from './script-record.ts'
 
 /** The record of a run or of an attempt. Only a run has a main phase. */
 export type WithServers = Pick<RunRecord, 'results' | 'crashes' | 'exits'> & {
   readonly timings?: { readonly startMs: number; readonly mainMs?: number }
+  readonly scenario?: WithNodes
+  readonly plan?: WithNodes
 }
+
+type WithNodes = Parameters<typeof nodesOfScenario>[0]
 
 /** A crash has ended its server if the exit came this long after it. The two times come from different clocks. */
 const EXIT_AFTER_NS = { least: -0.5e9, most: 10e9 }
@@ -45,7 +50,7 @@ export function failuresWith(crash: Crash, record: WithServers): readonly Doubt[
 
 type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }
 
-/** Returns true if the crash ended this node's server, and the failure names that node. Each exit from then on needs a report of the crash. */
+/** Returns true if the crash ended this node's server, and the failure is about that node alone. Each exit from then on needs a report of the crash. */
 function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: WithServers): boolean {
   const { exits = [], timings } = record
   const own = exits.filter((exit) => exit.node === node)
@@ -56,5 +61,13 @@ function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOn
   // If the server ran again after an exit during the faults, the crash need not be the reason for a failure at the end.
   const last = later.at(-1) ?? next
   const stayedDown = last.restartNs === undefined || last.timeNs > (timings?.mainMs ?? Infinity) * 1e6
-  return (stayedDown || code === EXITED) && sentence.split(/[^\w-]+/).includes(node)
+  return (stayedDown || code === EXITED) && isAbout(sentence, node, record)
+}
+
+/** A sentence is about the nodes that it names first. It may go on to compare them with others, as in "n3 still differed from n1 and n2". */
+function isAbout(sentence: string, node: string, { scenario, plan = scenario }: WithServers): boolean {
+  const nodes = plan === undefined ? [node] : nodesOfScenario(plan)
+  const words = sentence.split(/[^\w-]+/).filter((word) => word !== 'and')
+  const first = words.findIndex((word) => nodes.includes(word))
+  return words[first] === node && !nodes.includes(words[first + 1] ?? '')
 }

@@ -4,9 +4,9 @@ import { doubtsOf, FINDING_CODES, isFinding, isFindingName, nameOfDoubt } from '
 import { unknownName } from '../nearest.ts'
 import type { Expectation } from '../scenario.ts'
 import type { Anomaly } from '../verdict.ts'
-import { distinctFindings } from './after-crash.ts'
 import type { Grouped } from './anomaly-groups.ts'
 import { brokenIn, unexpectedIn } from './expectation.ts'
+import { failuresOf } from './finding.ts'
 import { type CheckedRecord, openQuestions } from './open-questions.ts'
 import { isCovered, type JudgedRun, type KnownAnomalies } from './suite-result.ts'
 
@@ -17,7 +17,7 @@ export function hasOnlyKnown(
   isCutShort?: boolean,
 ): boolean {
   const broken = records.some(({ verdict }) => verdict === 'invalid') ? records.flatMap(brokenIn) : []
-  const findings = records.flatMap(distinctFindings)
+  const findings = records.flatMap(failuresOf)
   const seen = [...broken, ...findings.map((each) => ({ name: nameOfDoubt(each) }))]
   const isDecided = whatIsUndecided(records, known, isCutShort).doubt === undefined
   return seen.length > 0 && seen.every((each) => isKnown(each, known)) && isDecided

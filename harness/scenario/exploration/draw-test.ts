@@ -75,14 +75,16 @@ function startOf({ starts }: SearchSpace, seed: number): Draft {
   return Random.stream(round, 'workloads').shuffle(starts)[seed - round * starts.length] as Draft
 }
 
-function withLoad(start: Draft, { sizes }: SearchSpace, { pace }: RandomTurn, random: Random): Draft {
+function withLoad(start: Draft, { sizes }: SearchSpace, { pace, plans = [] }: RandomTurn, random: Random): Draft {
   const { rate } = start.run.scenario
   const usual = pace === 'storm' ? RATES.storm : RATES.other
   // A workload with a low rate of its own does much in each operation.
   const rates = [...usual.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...usual))
   const inFlight = random.pick(WINDOWS)
+  // A sweep hits one node at a time, so further nodes would only cost processor time.
+  const possibleSizes = plans.some(isSweep) ? sizes.filter((size) => size === Math.min(...sizes)) : sizes
   const changes: readonly ScenarioOptions[] = [
-    sizes.length === 0 ? {} : { nodes: String(random.pick(sizes)) },
+    sizes.length === 0 ? {} : { nodes: String(random.pick(possibleSizes)) },
     { rate: String(random.pick(rates)) },
     inFlight === 1 ? {} : { inFlight: String(inFlight) },
   ]

@@ -166,7 +166,7 @@ async function runRandomTest(
   const { crashes, warning, risks, notChecked, ...figures } = figuresOfRun(finished.record)
   const run = judgedDraw(
     { seed, verdict, figures, ...assertionsOf([finished.record]) },
-    recordOfDraw(finished, test, search.space),
+    recordOfDraw(finished, test, search),
     search,
   )
   warnOfUnknownNames(search.known, run.kinds, observer)
@@ -175,7 +175,8 @@ async function runRandomTest(
   return run
 }
 
-function recordOfDraw(finished: FinishedRun, test: DrawnTest, { preparer, variations }: SearchSpace): DrawRecord {
+function recordOfDraw(finished: FinishedRun, test: DrawnTest, { space, known }: DrawnSearch): DrawRecord {
+  const { preparer, variations } = space
   const { record, directory } = finished
   const doubt = doubtsOf(record).find((each) => !isFinding(each))
   return {
@@ -184,7 +185,7 @@ function recordOfDraw(finished: FinishedRun, test: DrawnTest, { preparer, variat
     command: record.replay,
     events: eventsIn(finished, variations.events),
     clientSeconds: (record.timings?.mainMs ?? 0) / 1000,
-    findings: occurrencesIn(finished, preparer.system),
+    findings: occurrencesIn(finished, preparer.system, known),
     ...measuredIn(directory, record.faults, doubt),
   }
 }
@@ -207,13 +208,9 @@ async function runFollowUp(
   const observer = { ...context, onBegun() {} }
   const drawn = search.drawOf(run.seed)
   const fails = (each: Occurrence): boolean => failsExploration(each, search)
-  if ('form' in drawn) {
-    const place = { folder, known: search.known, budgetMs, found, fails }
-    return runWith(await repeatForm(drawn.form, finding, place, observer))
-  }
+  const parts = { folder, found, fails, known: search.known }
+  if ('form' in drawn) return runWith(await repeatForm(drawn.form, finding, { ...parts, budgetMs }, observer))
   const { system } = search.space.preparer
   const onProgress = (soFar: Followed): void => observer.onInterim?.(runWith(soFar))
-  return runWith(
-    await new FollowUpOfFinding(finding, { folder, system, found, fails, onProgress }).run(budgetMs, observer),
-  )
+  return runWith(await new FollowUpOfFinding(finding, { ...parts, system, onProgress }).run(budgetMs, observer))
 }

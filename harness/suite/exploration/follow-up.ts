@@ -8,6 +8,7 @@ import { UsageError } from '../../core/errors.ts'
 import { quoted } from '../../core/replay-command.ts'
 import { type FollowUp, labelOf, type Occurrence, shownIn } from '../../core/results/exploration.ts'
 import type { ShrinkResult, ShrunkPlan } from '../../core/results/shrunk-plan.ts'
+import type { KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { Scenario } from '../../core/scenario.ts'
 import { errorForReport } from '../../execute/error-text.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
@@ -32,6 +33,7 @@ export type FoundSoFar = {
   /** The labels of the findings that the exploration has already. */
   readonly found: readonly string[]
   readonly fails: (finding: Occurrence) => boolean
+  readonly known?: KnownAnomalies | undefined
 }
 
 type FollowedDraw = FoundSoFar & {
@@ -92,14 +94,13 @@ export class FollowUpOfFinding {
 
   #noteTry(tried: FinishedRun, { settings }: Scenario, observer: Observer): void {
     this.#tries += 1
-    const shown = occurrencesIn(tried, this.#draw.system)
+    const shown = occurrencesIn(tried, this.#draw.system, this.#draw.known)
     const again = shown.find(({ name }) => name === this.#finding.name)
     const { isAfterStrictLoss: _, ...onAnyDisk } = this.#finding
     if (again !== undefined && !again.isAfterStrictLoss) this.#finding = onAnyDisk
     // Shrinking may have removed a setting on which a promise depends.
     if (!isDeepStrictEqual(tried.record.scenario.settings, settings)) return
-    const { uncovered: __, unspecified: ___, ...promised } = this.#finding
-    if (again !== undefined && !again.uncovered && !again.unspecified) this.#finding = promised
+    this.#finding = afterTry(this.#finding, shown)
     const fresh = newAmong(shown, { followed: this.#finding, others: [...this.#others.values()] }, this.#draw)
     if (fresh.length === 0) return
     const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.directory)}-${this.#tries}`)
@@ -113,7 +114,7 @@ export class FollowUpOfFinding {
   /** The small run describes the finding from now on. */
   #describedBy(shrunk: ShrinkResult): Occurrence {
     const finding = this.#finding
-    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system)
+    const small = occurrencesIn(recorded(openStored(shrunk.folder) as OpenedRun), this.#draw.system, this.#draw.known)
     const { unspecified, uncovered, isAfterStrictLoss, ...shown } =
       small.find(({ name }) => name === finding.name) ?? finding
     const smallest = smallestOf(shrunk, this.#folder)
@@ -132,6 +133,12 @@ export class FollowUpOfFinding {
       followUp: { tries: shrunk.tries, smallest },
     }
   }
+}
+
+/** A finding loses its excuse as soon as one try has shown it without any. */
+export function afterTry(finding: Occurrence, shown: readonly Occurrence[]): Occurrence {
+  const { uncovered: _, unspecified: __, ...promised } = finding
+  return shown.some((each) => each.name === finding.name && !each.uncovered && !each.unspecified) ? promised : finding
 }
 
 /** Returns the findings of a try that neither the exploration nor the earlier tries have shown. */

@@ -4,10 +4,11 @@ import { basename, join, posix, resolve } from 'node:path'
 import type { FormAttempts, KeptTry } from '../../../reports/form-attempts.ts'
 import { asSentence, capitalized } from '../../../reports/format.ts'
 import { formName } from '../../../reports/guarantee-cases.ts'
-import { isFinding } from '../../core/doubts/doubt.ts'
+import { because, isFinding } from '../../core/doubts/doubt.ts'
 import { invariant, UsageError } from '../../core/errors.ts'
 import { nodesOfScenario } from '../../core/node-names.ts'
 import type { DrawnTest, DrawRecord, ExplorationScope, Occurrence } from '../../core/results/exploration.ts'
+import { mayComeFromOverload, overloadSentence } from '../../core/results/overload.ts'
 import type { KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { Variations } from '../../core/variations.ts'
 import { errorForReport } from '../../execute/error-text.ts'
@@ -23,7 +24,7 @@ import { HISTORY_FILE } from '../../run/store/store.ts'
 import type { SearchSpace } from '../../scenario/exploration/search-space.ts'
 import type { FormsToDraw } from '../../scenario/exploration/turns.ts'
 import { operationsIn } from '../run-figures.ts'
-import { type Followed, type FoundSoFar, newAmong, TRIES_FOLDER } from './follow-up.ts'
+import { afterTry, type Followed, type FoundSoFar, newAmong, TRIES_FOLDER } from './follow-up.ts'
 import { measuredIn } from './measured-draw.ts'
 import { occurrencesInAttempt } from './occurrences.ts'
 import { eventsInLogs } from './seen-events.ts'
@@ -92,22 +93,22 @@ export async function runForm(
   for (const missed of folders.filter((each) => resolve(each) !== resolve(folder)))
     rmSync(missed, { recursive: true, force: true })
   const { faults, counts, durationNs } = summarize(readHistoryFile(join(folder, HISTORY_FILE)).history)
+  const findings = occurrencesInAttempt(attempts, form, known)
+  const ofOverload = findings.some((each) => mayComeFromOverload(record, each))
+    ? because('busy-machine', overloadSentence(record.overload ?? ''))
+    : undefined
   const draw = {
     test: testOfForm(form),
     command: record.replay,
     events: eventsInLogs(folder, nodesOfScenario(record.plan), events),
     clientSeconds: durationNs / 1e9,
-    findings: occurrencesInAttempt(attempts, form, known),
-    ...measuredIn(
-      folder,
-      faults,
-      record.doubts?.find((each) => !isFinding(each)),
-    ),
+    findings,
+    ...measuredIn(folder, faults, record.doubts?.find((each) => !isFinding(each)) ?? ofOverload),
   }
   return { record, folder, draw, operations: operationsIn([counts.all]) }
 }
 
-type FollowedForm = FoundSoFar & Pick<FormPlace, 'known'> & { readonly folder: string; readonly budgetMs: number }
+type FollowedForm = FoundSoFar & { readonly folder: string; readonly budgetMs: number }
 
 /**
  * A form is as small as it can be, so its follow-up only counts how often the finding comes. It keeps the tries that show a new finding,
@@ -124,12 +125,14 @@ export async function repeatForm(
   const signal = observer.signal === undefined ? timeUp : AbortSignal.any([observer.signal, timeUp])
   const followUp: { tries: number; hits: number; error?: string } = { tries: 0, hits: 0 }
   const others: Occurrence[] = []
+  let followed = finding
   try {
     for (; followUp.tries < REPEATS; followUp.tries++) {
       const tried = await runForm(form, { out, known }, { ...observer, signal })
       const { findings } = tried.draw
       followUp.hits += Number(findings.some(({ name }) => name === finding.name))
-      const fresh = newAmong(findings, { followed: finding, others }, soFar)
+      followed = afterTry(followed, findings)
+      const fresh = newAmong(findings, { followed, others }, soFar)
       const ofTry = posix.join(TRIES_FOLDER, `${basename(tried.folder)}-${followUp.tries + 1}`)
       if (fresh.length > 0) cpSync(tried.folder, join(folder, ofTry), { recursive: true })
       others.push(...fresh.map((each) => ({ ...each, ofTry })))
@@ -140,5 +143,5 @@ export async function repeatForm(
   } finally {
     rmSync(out, { recursive: true, force: true })
   }
-  return { followed: { ...finding, followUp }, others }
+  return { followed: { ...followed, followUp }, others }
 }

@@ -39,7 +39,10 @@ export type GuideParts = Judging & {
 export class ExplorationGuide implements Guide {
   readonly #parts: GuideParts
   readonly #runs = new Map<number, DrawnRun>()
+  /** The labels of the findings that have had their follow-up. One that broke no promise leaves a turn for a namesake that does. */
   readonly #followed = new Set<string>()
+  /** Says of each form so far whether it has reached a conclusion. */
+  readonly #formsConcluded: boolean[] = []
   /** The seed whose follow-up is under way. Two at once could both replace the entry of one run. */
   #following: number | undefined
   #searchMs = 0
@@ -51,10 +54,13 @@ export class ExplorationGuide implements Guide {
 
   note(entry: JournalEntry): void {
     const ms = 1000 * (('seconds' in entry && entry.seconds) || 0)
-    const followed = 'status' in entry ? entry.draw?.followedUp : undefined
-    if (followed !== undefined) this.#followed.add(followed)
-    if (entry.seed === this.#following || followed !== undefined) this.#followUpMs += ms
+    const draw = 'status' in entry ? entry.draw : undefined
+    const followed = draw?.findings.find(({ name }) => name === draw.followedUp)
+    if (followed !== undefined) this.#followed.add(labelOf(followed))
+    const isFollowUp = entry.seed === this.#following || draw?.followedUp !== undefined
+    if (isFollowUp) this.#followUpMs += ms
     else this.#searchMs += ms
+    if (!isFollowUp && this.#isForm(entry)) this.#formsConcluded.push('status' in entry && entry.status !== 'unknown')
     if (entry.seed === this.#following) this.#following = undefined
     if ('status' in entry && entry.draw !== undefined) this.#runs.set(entry.seed, { ...entry, draw: entry.draw })
   }
@@ -85,7 +91,7 @@ export class ExplorationGuide implements Guide {
     const wantedMs = Math.min(Math.max(shareMs, FOLLOW_UP_MS.usual), FOLLOW_UP_MS.most)
     const [next] = pending
     if (next === undefined || (creditMs < wantedMs && !isEnding) || usableMs < FOLLOW_UP_MS.least) return undefined
-    this.#followed.add(next.finding.name)
+    this.#followed.add(labelOf(next.finding))
     this.#following = next.run.seed
     const found = [...this.#runs.values()].flatMap(({ draw }) => draw.findings.map(labelOf))
     return { run: next.run, finding: next.finding.name, budgetMs: Math.min(wantedMs, usableMs), found }
@@ -97,8 +103,10 @@ export class ExplorationGuide implements Guide {
    */
   #pending(): readonly { readonly run: DrawnRun; readonly finding: Occurrence }[] {
     const { scope, known = {} } = this.#parts
+    const wasFollowed = (finding: Occurrence): boolean =>
+      this.#followed.has(finding.name) || this.#followed.has(labelOf(finding))
     const isOpen = (finding: Occurrence): boolean =>
-      !finding.isOfObservation && !this.#followed.has(finding.name) && knownAs(finding, known) === undefined
+      !finding.isOfObservation && !wasFollowed(finding) && knownAs(finding, known) === undefined
     const all = [...this.#runs.values()]
       .filter(({ folder }) => folder !== undefined)
       .flatMap((run) =>
@@ -141,10 +149,14 @@ export class ExplorationGuide implements Guide {
     return FOLLOW_UP_SHARE * budgetMs - this.#followUpMs
   }
 
-  /** All forms need a leader that ordeal can steer. If the first ones reached nothing, the others will not either. */
+  #isForm(entry: JournalEntry): boolean {
+    const test = 'status' in entry ? entry.draw?.test : 'error' in entry ? this.#parts.testOf(entry.seed) : undefined
+    return test?.form !== undefined
+  }
+
+  /** All forms need a leader that ordeal can steer, and the same calls of the client. If the first ones reached nothing, the others will not either. */
   #areFormsFutile(): boolean {
-    const forms = [...this.#runs.values()].filter(({ draw }) => draw.test.form !== undefined)
-    return forms.length >= FUTILE_FORMS && forms.every(({ status }) => status === 'unknown')
+    return this.#formsConcluded.length >= FUTILE_FORMS && !this.#formsConcluded.includes(true)
   }
 
   /** Returns the usual time that a run takes beyond its main phase. One that went wrong has often waited for minutes. */

@@ -42,7 +42,11 @@ const EVIDENCE_LENGTH = 4_000
 const ROWS_SHOWN = ['found', 'what', 'example', 'why']
 
 /** The worst finding comes first. */
-export function occurrencesIn(run: Pick<FinishedRun, 'record' | 'history'>, system: System): readonly Occurrence[] {
+export function occurrencesIn(
+  run: Pick<FinishedRun, 'record' | 'history'>,
+  system: System,
+  known?: KnownAnomalies,
+): readonly Occurrence[] {
   const { record, history } = run
   const broken = brokenIn(record)
   const names = record.verdict === 'invalid' ? namesOfKind(record, 'anomaly') : []
@@ -53,7 +57,7 @@ export function occurrencesIn(run: Pick<FinishedRun, 'record' | 'history'>, syst
     return ofAnomaly(broken.find((each) => each.name === name) ?? { name }, failure)
   })
   const exposure = exposureOf(record)
-  return [...anomalies, ...ofServers(record, record.scenario)]
+  return [...anomalies, ...ofServers(record, record.scenario, known)]
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => ({
       ...withBugs(symptom, system, exposure),
@@ -72,7 +76,7 @@ export function occurrencesInAttempt(
   const worst = broken.find((each) => !isKnown(each, known)) ?? broken[0]
   const anomalies = worst ? [ofAnomaly(worst, failureOfScript(record, attempts, known))] : []
   const exposure = { version: undefined, ...record.plan, functions: functionsOf(system, scenario) }
-  return [...anomalies, ...ofServers(record, record.plan)]
+  return [...anomalies, ...ofServers(record, record.plan, known)]
     .sort((a, b) => a.rank - b.rank)
     .map((symptom) => {
       const unspecified = whyOfAttempt(symptom, record, system)
@@ -100,12 +104,13 @@ function ofAnomaly({ name, group }: Pick<Symptom, 'name' | 'group'>, failure: Fa
 function ofServers(
   record: RunRecord | ScriptRecord,
   { failsOnCrash }: Pick<Scenario, 'failsOnCrash'>,
+  known: KnownAnomalies | undefined,
 ): readonly Symptom[] {
   const worstFirst = failuresOf(record)
     .filter(({ name }) => name === undefined)
     .sort((a, b) => rankOf(a) - rankOf(b))
-  // All failures but an exit are signs that the system did not come back, so they are described together.
-  const failures = Map.groupBy(worstFirst, ({ code }) => code === EXITED)
+  // All failures but an exit are signs that the system did not come back, so they are described together. A known one must not hide the others.
+  const failures = Map.groupBy(worstFirst, ({ code }) => (code === EXITED ? EXITED : isKnown({ name: code }, known)))
   const names = namesOfKind(record, 'crash')
   const crashes = (record.crashes?.found ?? []).filter(
     ({ name, isOfPattern }) => names.includes(name) && (isOfPattern || failsOnCrash !== false),

@@ -108,8 +108,8 @@ export function bugsText({ bugs }: Pick<ExplorationFinding, 'bugs'>): string | u
 }
 
 /** Returns the reason why the finding breaks no promise, or why it counts although a fault without a promise came before it. */
-export function promiseText({ unspecified, uncovered }: ExplorationFinding): string | undefined {
-  if (unspecified !== undefined || uncovered === undefined) return unspecified
+export function promiseText({ unspecified, uncovered, isOfObservation }: ExplorationFinding): string | undefined {
+  if (unspecified !== undefined || uncovered === undefined || isOfObservation) return unspecified
   return `It came after ${listed(uncovered)}, which no promise covers. It counts, because no tries have shown that it needs that.`
 }
 

@@ -38,14 +38,16 @@ function* read(directory: string, log = METADATA_LOG): Generator<RaftLogEvent> {
   const requestOf =
     log === METADATA_LOG ? metadataDecoder(nodeNamesIn(directory)) : (record: SegmentRecord) => sent(log, record)
   let term = 0
-  let next: number | undefined
+  let next = 0
   for (const event of readPartition(directory, `${topic}-${partition}`)) {
     const { place } = event
-    if (event.type === 'deleted') yield { type: 'snapshot', index: event.offset - 1, term: 0, place }
-    else if (event.type === 'record') {
+    if (event.type === 'deleted') {
+      next = event.offset
+      yield { type: 'snapshot', index: event.offset - 1, term: 0, place }
+    } else if (event.type === 'record') {
       term = event.epoch
       const kind = event.control === 'leader-change' ? 'no-op' : 'command'
-      const hole = next !== undefined && event.offset > next && { skipsFrom: next }
+      const hole = event.offset > next && { skipsFrom: next }
       next = event.offset + 1
       yield { type: 'entry', term, index: event.offset, kind, request: requestOf(event), place, ...hole }
     } else yield* [...highWatermark(directory, `${topic} ${partition} `, term), event]

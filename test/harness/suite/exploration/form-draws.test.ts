@@ -49,11 +49,13 @@ describe('a form that is drawn', () => {
     expect([draw.test.form, draw.findings, draw.doubt, draw.confirmed > 0]).toEqual([FORM, [], undefined, true])
   })
 
-  it('has one finding for a broken guarantee, which its follow-up counts', async () => {
+  it('has one finding for a broken guarantee, which its follow-up counts and no longer excuses', async () => {
     const form = simulated('no-conflict-truncation')
     const { draw, folder } = await runForm(form, { out: temporaryFolder() }, {})
     expect(draw.findings).toMatchObject([{ kind: 'anomaly', rows: [{ label: 'found' }, {}] }])
-    const { followed, others } = await repeatForm(form, draw.findings[0], { ...FIRST_FINDING, folder }, {})
+    const excused = { ...draw.findings[0], unspecified: 'The machine was overloaded.' }
+    const { followed, others } = await repeatForm(form, excused, { ...FIRST_FINDING, folder }, {})
+    expect(followed.unspecified).toBeUndefined()
     expect([followed.followUp, others, readdirSync(folder).includes('tries')]).toEqual([
       { tries: 3, hits: 3 },
       [],

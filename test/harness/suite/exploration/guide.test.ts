@@ -52,6 +52,14 @@ describe('the follow-ups of an exploration', () => {
     expect(nowMs).toBeLessThanOrEqual(60 * MINUTE)
   })
 
+  it('take a finding again if it first had an excuse, and later breaks a promise', () => {
+    const excused = finding('a', { unspecified: 'No promise covers that.' })
+    const { followUps } = explored(90 * MINUTE, (_, rank) =>
+      rank === 0 ? [excused] : rank === 40 ? [finding('a')] : [],
+    )
+    expect(followUps.map((each) => each.finding)).toEqual(['a', 'a'])
+  })
+
   it('stay within that third however many findings there are', () => {
     const { followUps, followUpMs } = explored(60 * MINUTE, (seed) => [finding(`n${seed}`)])
     expect(followUps.length).toBeGreaterThanOrEqual(4)
@@ -143,6 +151,13 @@ describe('the seeds of an exploration', () => {
     expect(followUps).toHaveLength(1)
   })
 
+  it('stop taking forms once the first two have ended in errors', () => {
+    const form = { ...TEST, form: 'survives:first-read' }
+    const guide = new ExplorationGuide({ scope: SCOPE, testOf: () => form, isPossible: () => true })
+    for (const seed of [0, 1]) guide.note({ cell: 0, seed, error: 'the client cannot write' })
+    expect(guide.rate(9, 30 * MINUTE, 60 * MINUTE)).toBe('poor')
+  })
+
   it('stop taking forms once the first two have reached nothing', () => {
     const form = { ...TEST, form: 'survives:first-read' }
     const ratingAfter = (...draws) => {
@@ -175,20 +190,21 @@ function setLoad(load) {
 }
 
 describe('a further cluster', () => {
-  it('does not start for a while after the machine was overloaded', async () => {
-    const capacity = new ClusterCapacity({ look: () => ({ share: 0.2, clusters: 2 }) }, async () => 3)
+  it.each([
+    ['does not replace one of two after an overload', 1, [2], false],
+    ['replaces one of two if the load average was high while processors were idle', 0.5, [2], true],
+    ['runs beside one other after an overload of three, however long the load average lags', 1, [3, 2], true],
+  ])('%s', async (_, share, overloaded, hasCapacity) => {
+    const capacity = new ClusterCapacity({ look: () => ({ share, clusters: 2 }) }, async () => 3)
     await capacity.weigh('prefix')
-    setLoad(0)
-    expect(capacity.hasCapacity(2)).toBe(true)
     setLoad(9_000)
-    capacity.hasCapacity(2)
-    setLoad(0)
-    expect(capacity.hasCapacity(1)).toBe(false)
+    for (const running of overloaded) capacity.hasCapacity(running)
+    expect(capacity.hasCapacity(1)).toBe(hasCapacity)
   })
 
   it.each([
-    ['starts while a third of the processors is idle', { share: 0.6, clusters: 1 }, 1, true],
-    ['does not start on a busy machine', { share: 0.7, clusters: 1 }, 1, false],
+    ['starts while a fifth of the processors is idle', { share: 0.75, clusters: 1 }, 1, true],
+    ['does not start on a busy machine', { share: 0.85, clusters: 1 }, 1, false],
     ['replaces one of two', { share: 1, clusters: 2 }, 1, true],
     ['does not replace one of three that filled the machine', { share: 1, clusters: 3 }, 2, false],
     ['does not start beyond what fits into the engine', { share: 0.1, clusters: 3 }, 3, false],

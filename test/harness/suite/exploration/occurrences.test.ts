@@ -45,14 +45,14 @@ const violating = (...names) => ({
   ],
 })
 
-function found(changes, scenario = {}, system = etcd) {
+function found(changes, scenario = {}, system = etcd, known = {}) {
   const { record, history } = losingRun([])
   const tested = { ...record.scenario, settings: { fsync: 'on', reads: 'linearizable' }, ...scenario }
   const base = { ...record, scenario: tested, declared: declaredBy({ system }, tested), verdict: 'valid', results: [] }
   const run = { ...base, ...changes }
   const failing = run.crashes?.found.filter((each) => !each.isOfObservation && tested.failsOnCrash !== false) ?? []
   const ofCrashes = failing.flatMap(({ name }) => doubting({ code: 'crash', name, sentence: 'it crashed' }).results)
-  return occurrencesIn({ history, record: { ...run, results: [...run.results, ...ofCrashes] } }, system)
+  return occurrencesIn({ history, record: { ...run, results: [...run.results, ...ofCrashes] } }, system, known)
 }
 const namesIn = (...run) => found(...run).map(({ name }) => name)
 
@@ -157,6 +157,25 @@ describe('the findings of one run', () => {
       [],
     ])
     expect(only.rank).toBeLessThan(found({ crashes: crashAt(14) })[0].rank)
+  })
+
+  it.each([
+    ['n1 is not in the ISR, which is [n2, n3]', [NAME]],
+    ['n3 still differed from n1 and n2', [DOWN.code, NAME]],
+    ['n1, n2 and n3 took no write', [DOWN.code, NAME]],
+  ])('count "%s" as a part of the crash of n1 only if it is about n1 alone', (sentence, names) => {
+    expect(namesIn({ ...doubting(EXITED, { ...DOWN, sentence }), crashes: crashAt(14), exits: exitsAt(14.2) })).toEqual(
+      names,
+    )
+  })
+
+  it('keep a failure apart from a worse one that is known', () => {
+    const run = doubting(DOWN, { code: 'replica-behind', sentence: 'n3 did not catch up' })
+    const namesWith = (known) => found(run, {}, etcd, known).map(({ name }) => name)
+    expect([namesWith({}), namesWith({ [DOWN.code]: 'by design' })]).toEqual([
+      [DOWN.code],
+      [DOWN.code, 'replica-behind'],
+    ])
   })
 
   it('keep a failure apart from a crash during the faults, after which the server was started again', () => {
