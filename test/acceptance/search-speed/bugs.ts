@@ -1,6 +1,6 @@
 /** Says which bug each finding of the benchmark is. A row needs an upstream issue or a control, which docs/findings has. */
 
-/** A row has the releases, the names of the findings, and the bug. */
+/** A row has the releases, the names of the findings, and the bug. If many bugs have such a name, it also has the seed whose logs were read. */
 const TRACED = [
   [/^etcd/, /^(event-before-start|stale-progress)$/, 'etcd#20221'],
   // etcd#17529, #18089 and #19179 all show in this way, so they count as one.
@@ -13,16 +13,29 @@ const TRACED = [
   [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
   [/^rabbitmq/, /^crash-function-clause-in-thoas-encode-value/, 'rabbitmq-management.md: the status of a queue'],
   [/^rabbitmq/, /^crash-function-clause-in-proplists-get-keys/, 'rabbitmq-management.md: the list of nodes'],
+  [/^rabbitmq/, /^crash-missing-key-in-ra-log-segment-fold/, 'ra#581'],
+  [/^rabbitmq-4.2.5/, /^replica-behind$/, 'rabbitmq-young-queue.md', 2222001],
   [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
+  [/^ratis/, /^stale-read$/, 'a deposed leader of Ratis answers reads', 2222005],
+  [/^ratis/, /^nonlinearizable$/, 'a deposed leader of Ratis answers reads', 2222011],
+]
+
+/** These findings are true, but have neither an issue nor a control, so they do not count. */
+const UNCONFIRMED = [
+  [/^etcd/, /^wrong-previous-value$/, 'etcd-previous-values.md', 2222015],
+  [/^rabbitmq-4.0.5/, /^crash-noproc-in-gen-server2-terminate/, 'a closing channel flushes a writer that has ended'],
+  [/^rabbitmq-4.0.5/, /^degraded$/, "rabbitmq-4.3.md: a deleted queue's record stays", 2222001],
+  [/^ratis/, /^crash-null-pointer-exception-in-log-appender-base/, 'a follower needs the first entry that purging has left'],
 ]
 
 /** No traced bug needs the rules of POSIX, so it counts under any rules. Any other finding that may need them is ignored. */
 export function bugsAmong(subject, findings) {
-  const bugOf = ({ name }) => TRACED.find(([releases, names]) => releases.test(subject) && names.test(name))?.[2]
-  const byBug = Map.groupBy(findings, bugOf)
-  const untraced = (byBug.get(undefined) ?? []).filter(
-    ({ isUnspecified, isOfObservation, isAfterStrictLoss }) => !(isUnspecified || isOfObservation || isAfterStrictLoss),
-  )
+  const bugIn = (rows, { name, seed }) =>
+    rows.find(([releases, names, , read = seed]) => releases.test(subject) && names.test(name) && read === seed)?.[2]
+  const byBug = Map.groupBy(findings, (finding) => bugIn(TRACED, finding))
+  const untraced = (byBug.get(undefined) ?? [])
+    .filter(({ isUnspecified, isOfObservation, isAfterStrictLoss }) => !(isUnspecified || isOfObservation || isAfterStrictLoss))
+    .filter((finding) => bugIn(UNCONFIRMED, finding) === undefined)
   byBug.delete(undefined)
   return {
     bugs: [...byBug].map(([bug, same]) => ({
