@@ -16,8 +16,6 @@ const TRACED = [
   [/^rabbitmq/, /^crash-missing-key-in-ra-log-segment-fold/, 'ra#581'],
   [/^rabbitmq-4.2.5/, /^replica-behind$/, 'rabbitmq-young-queue.md', 2222001],
   [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
-  [/^ratis/, /^stale-read$/, 'a deposed leader of Ratis answers reads', 2222005],
-  [/^ratis/, /^nonlinearizable$/, 'a deposed leader of Ratis answers reads', 2222011],
 ]
 
 /** These findings are true, but have neither an issue nor a control, so they do not count. */
@@ -25,7 +23,13 @@ const UNCONFIRMED = [
   [/^etcd/, /^wrong-previous-value$/, 'etcd-previous-values.md', 2222015],
   [/^rabbitmq-4.0.5/, /^crash-noproc-in-gen-server2-terminate/, 'a closing channel flushes a writer that has ended'],
   [/^rabbitmq-4.0.5/, /^degraded$/, "rabbitmq-4.3.md: a deleted queue's record stays", 2222001],
-  [/^ratis/, /^crash-null-pointer-exception-in-log-appender-base/, 'a follower needs the first entry that purging has left'],
+  [/^ratis/, /^stale-read$/, 'a deposed leader of Ratis answers reads', 2222005],
+  [/^ratis/, /^nonlinearizable$/, 'a deposed leader of Ratis answers reads', 2222011],
+  [
+    /^ratis/,
+    /^crash-null-pointer-exception-in-log-appender-base/,
+    'a follower needs the first entry that purging has left',
+  ],
 ]
 
 /** No traced bug needs the rules of POSIX, so it counts under any rules. Any other finding that may need them is ignored. */
@@ -34,7 +38,10 @@ export function bugsAmong(subject, findings) {
     rows.find(([releases, names, , read = seed]) => releases.test(subject) && names.test(name) && read === seed)?.[2]
   const byBug = Map.groupBy(findings, (finding) => bugIn(TRACED, finding))
   const untraced = (byBug.get(undefined) ?? [])
-    .filter(({ isUnspecified, isOfObservation, isAfterStrictLoss }) => !(isUnspecified || isOfObservation || isAfterStrictLoss))
+    .filter(
+      ({ isUnspecified, isOfObservation, isAfterStrictLoss }) =>
+        !(isUnspecified || isOfObservation || isAfterStrictLoss),
+    )
     .filter((finding) => bugIn(UNCONFIRMED, finding) === undefined)
   byBug.delete(undefined)
   return {

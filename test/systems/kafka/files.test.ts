@@ -37,6 +37,11 @@ describe('a partition', () => {
     expect(eventsOf([7, Buffer.alloc(0)])).toMatchObject([{ type: 'snapshot', index: 6 }, { type: 'end' }])
   })
 
+  it('has a hole if its first segment is empty, but none if that was deleted', () => {
+    const holesIn = (...segments) => eventsOf(...segments).flatMap(({ skipsFrom }) => skipsFrom ?? [])
+    expect([holesIn([0, Buffer.alloc(0)], [1, SECOND]), holesIn([1, SECOND])]).toEqual([[0], []])
+  })
+
   it('marks transactional records and their markers, with the producer', () => {
     const transactional = { attributes: 0x10, producer: [1000, 3] }
     const [sent, aborted, committed] = inOne(
