@@ -15,6 +15,8 @@ const TRACED = [
   [/^rabbitmq/, /^crash-function-clause-in-proplists-get-keys/, 'rabbitmq-management.md: the list of nodes'],
   [/^rabbitmq/, /^crash-missing-key-in-ra-log-segment-fold/, 'ra#581'],
   [/^rabbitmq-4.2.5/, /^replica-behind$/, 'rabbitmq-young-queue.md', 2222001],
+  [/^kafka/, /^(lost-write|poll-skip)$/, 'KAFKA-10207', 2222001],
+  [/^kafka/, /^deleted-key-returned$/, 'kafka-compaction.md'],
   [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
 ]
 
