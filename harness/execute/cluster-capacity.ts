@@ -44,7 +44,7 @@ export class ClusterCapacity {
       this.#backOff = { clusters: running - 1, untilMs: nowMs + BACK_OFF_MS }
     const allowed = nowMs < this.#backOff.untilMs ? this.#backOff.clusters : Infinity
     const isMeasured = running - clusters <= UNMEASURED_MAX
-    // Two clusters on saturated processors still do more than one, but a third would only slow them down.
+    // On saturated processors, two clusters still make more draws than one, but a third would only slow them down.
     const hasRoom = (share / clusters) * running <= SHARE_MAX && (share < SATURATED || running < 2)
     return running < Math.min(this.#fitting, allowed) && isMeasured && hasRoom
   }

@@ -50,7 +50,10 @@ export function failuresWith(crash: Crash, record: WithServers): readonly Doubt[
 
 type CrashOnNode = { readonly node: string; readonly timeNs: number; readonly reports: number }
 
-/** Returns true if the crash ended this node's server, and the failure is about that node alone. Each exit from then on needs a report of the crash. */
+/**
+ * Returns true if the crash ended this node's server, and the failure is about that node alone. The node must have logged the crash
+ * once for each exit from then on.
+ */
 function comesWith({ code, sentence }: Doubt, { node, timeNs, reports }: CrashOnNode, record: WithServers): boolean {
   const { exits = [], timings } = record
   const own = exits.filter((exit) => exit.node === node)

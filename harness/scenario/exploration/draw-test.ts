@@ -81,7 +81,7 @@ function withLoad(start: Draft, { sizes }: SearchSpace, { pace, plans = [] }: Ra
   // A workload with a low rate of its own does much in each operation.
   const rates = [...usual.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...usual))
   const inFlight = random.pick(WINDOWS)
-  // A sweep hits one node at a time, so further nodes would only cost processor time.
+  // Every node has the same points, so a sweep of a larger cluster would only cost more processor time.
   const possibleSizes = plans.some(isSweep) ? sizes.filter((size) => size === Math.min(...sizes)) : sizes
   const changes: readonly ScenarioOptions[] = [
     sizes.length === 0 ? {} : { nodes: String(random.pick(possibleSizes)) },

@@ -149,7 +149,7 @@ export function newAmong(
 ): readonly Occurrence[] {
   const labels = new Set([followed.name, ...found, ...others.map(labelOf)])
   const isOld = (each: Occurrence): boolean => labels.has(each.name) || labels.has(labelOf(each))
-  // One bug, such as a loss, shows as other anomalies from run to run. Beside an old anomaly, no further one proves a new bug.
+  // One bug can cause different anomalies in different runs. So a new anomaly that comes with an old one may have the same cause.
   const old = [followed, ...shown.filter(isOld)].filter(({ kind }) => kind === 'anomaly')
   // If the old anomaly is known or unspecified, a new one that breaks a promise is kept, or the exploration would wrongly pass.
   const mayBeSymptom = (each: Occurrence): boolean =>
