@@ -32,7 +32,7 @@ function storedSearch(build, subject) {
 /** A bug counts once in each release that has it. */
 function bugsFound() {
   const countsOf = (build) => {
-    const all = SUBJECTS.map((subject) => bugsAmong(subject, storedSearch(build, subject).findings))
+    const all = SUBJECTS.map((subject) => bugsAmong(build, subject, storedSearch(build, subject).findings))
     const bugs = all.flatMap((each) => each.bugs)
     const withoutFilePoints = bugs.filter(({ by }) => by.some((kind) => kind !== 'file-points')).length
     return { count: bugs.length, withoutFilePoints, bugs, untraced: all.flatMap((each) => each.untraced) }
