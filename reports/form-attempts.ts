@@ -164,9 +164,10 @@ export function comparedWith(expected: Expectation, forms: readonly FormAttempts
     return { isMet: true, sentence: `The verdict is ${verdict}, but all that was found is listed as known.` }
   const shown = forms.flatMap((form) => form.shown?.record ?? [])
   const results = forms.flatMap((form) => form.results)
-  const kinds = [...counted, ...results.flatMap(({ deaths = [] }) => deaths)]
+  const deaths = results.flatMap((result) => result.deaths ?? [])
+  const kinds = [...counted, ...deaths]
   const hidden = results.flatMap((result) => result.hidden ?? [])
-  const isMet = meetsExpectation(expected, verdict, shown, { kinds, hidden, known: forms[0]?.plan.known })
+  const isMet = meetsExpectation(expected, verdict, shown, { kinds, deaths, hidden, known: forms[0]?.plan.known })
   return { isMet, sentence: comparisonText(expected, verdict, kinds, isMet) }
 }
 

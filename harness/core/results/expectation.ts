@@ -4,6 +4,7 @@ import { CHECKERS_FACT, concludeFacts, type Fact } from '../fact.ts'
 import { expectedText } from '../option-values.ts'
 import type { Expectation } from '../scenario.ts'
 import { type Anomaly, namesOf, namingOf, type Verdict } from '../verdict.ts'
+import { distinctFindings, type WithServers } from './after-crash.ts'
 import { ANOMALY_GROUPS, ANY_LOSS, type Grouped, groupedAnomaly, groupedFact, standsFor } from './anomaly-groups.ts'
 import { ANOMALY_NAMES } from './anomaly-kinds.ts'
 import { ASSERTION_FAILED, areOnlyAssertions } from './assertion.ts'
@@ -14,7 +15,7 @@ import { type Broken, unexpectedBeside } from './unexpected-anomalies.ts'
 
 const NAMES_MAX = 4
 
-type Checked = Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts' | 'totals' | 'violations'>>
+type Checked = WithServers & Partial<Pick<ScriptRecord, 'facts' | 'totals' | 'violations'>>
 
 /** A failed assertion does not meet a bare `invalid`, which asks for a defect of the system, and expecting one excuses no defect. */
 export function isExpected(expected: Expectation, verdict: Verdict, kinds: readonly string[]): boolean {
@@ -25,9 +26,10 @@ export function isExpected(expected: Expectation, verdict: Verdict, kinds: reado
   return anomaly === undefined ? !isAssertion : kinds.some((kind) => standsFor(anomaly, kind))
 }
 
-/** `kinds` and `hidden` may include the findings of runs whose records are no longer kept. `known` lists the crashes and exits to accept. */
+/** `kinds`, `deaths` and `hidden` may include the findings of runs whose records are no longer kept. `known` lists the crashes and exits to accept. */
 type Beside = {
   readonly kinds?: readonly string[]
+  readonly deaths?: readonly string[]
   readonly hidden?: readonly Broken[]
   readonly known?: KnownAnomalies | undefined
 }
@@ -46,11 +48,11 @@ export function meetsExpectation(
 export function unexpectedIn(
   { verdict, anomaly }: Expectation,
   records: readonly Checked[],
-  { kinds = [], hidden = [], known }: Beside = {},
+  { kinds = [], deaths: otherDeaths = [], hidden = [], known }: Beside = {},
 ): readonly string[] {
   const broken = [...records.flatMap(brokenIn), ...hidden]
   if (anomaly === undefined) return verdict === 'invalid' ? [] : broken.map(({ name }) => name)
-  const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...kinds], known)
+  const deaths = unlistedDeaths([...records.flatMap(deathsIn), ...otherDeaths], known)
   if (verdict !== 'invalid')
     return [...broken.map(({ name }) => name), ...deaths.filter((name) => !standsFor(anomaly, name))]
   // `kinds` may have anomalies that `broken` lacks: those of runs without a record, and losses that appear only in the totals.
@@ -62,9 +64,9 @@ export function unexpectedIn(
   return [...unexpectedBeside(anomaly, [...broken, ...others]), ...deaths]
 }
 
-/** Returns the names of a run's crashes and exits that no fault explains. */
+/** Returns the names of a run's crashes and exits that no fault explains. An exit that a crash has caused goes by the name of that crash. */
 export function deathsIn(record: Checked): readonly string[] {
-  return doubtsOf(record).map(nameOfDoubt).filter(isDeathName)
+  return distinctFindings(record).map(nameOfDoubt).filter(isDeathName)
 }
 
 /** Returns the anomalies that others had hidden, without their bulky evidence. */

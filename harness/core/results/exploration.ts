@@ -1,6 +1,5 @@
 /** What an exploration stores. Journals hold the draws, so each type here has a schema. */
 import * as v from 'valibot'
-import { standsFor } from './anomaly-groups.ts'
 
 const texts = v.pipe(v.array(v.string()), v.readonly())
 const whole = v.pipe(v.number(), v.integer(), v.minValue(0))
@@ -192,14 +191,6 @@ export function isNamedBySymptom({ kind }: Occurrence): boolean {
 /** Returns the workload as its system has declared it, such as 'log-transactions client=java'. A form of `ordeal guarantees` gives its own name. */
 export function declaredWorkload({ workload, workloadSettings = [], form }: DrawnTest): string {
   return form ?? [workload, ...workloadSettings].join(' ')
-}
-
-/** Returns the name under which the user has listed the finding as known, if any. */
-export function knownAs(
-  { name, group }: Occurrence,
-  known: { readonly [name: string]: string } = {},
-): string | undefined {
-  return Object.keys(known).find((listed) => standsFor(listed, name) || listed === group)
 }
 
 export function drawsIn({ concluded, inconclusive }: ExplorationResult): number {

@@ -78,5 +78,11 @@ export function listedName(anomaly: Named, known: KnownAnomalies = {}): string {
 }
 
 export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
-  return isCovered(listedName(anomaly, known), Object.keys(known))
+  return whyKnown(anomaly, known) !== undefined
+}
+
+/** Returns the reason or the link with which the user has listed the anomaly, if any. */
+export function whyKnown(anomaly: Named, known: KnownAnomalies): string | undefined {
+  const name = listedName(anomaly, known)
+  return known[name] ?? Object.entries(known).find(([listed]) => isCovered(name, [listed]))?.[1]
 }

@@ -143,14 +143,14 @@ export function makeRecord({ scenario, verdict, results, ...circumstances }: Fin
     ],
     ...(doubts.length > 0 && { doubts }),
     results,
-    ...compared(scenario, verdict, results),
+    ...compared({ ...circumstances, scenario, verdict, results }),
   }
 }
 
 /** Adds the nodes' internal Raft events to a run's results. An anomaly may be renamed to a lost write, but the verdict stays. */
 export function withInside(record: RunRecord, inside: InsideRecord): RunRecord {
   const results = withLostWrite(record.results, inside.lostWrite)
-  return { ...record, results, ...compared(record.scenario, record.verdict, results), inside }
+  return { ...record, results, ...compared({ ...record, results }), inside }
 }
 
 /**
@@ -160,10 +160,9 @@ export function notLive(reason: string): CheckResult {
   return { ...undecided(RECOVERY, notReady(reason)), reason: `not live after the final heal: ${reason}` }
 }
 
-function compared(
-  { expect, known }: Scenario,
-  verdict: Verdict,
-  results: readonly CheckResult[],
-): Pick<RunRecord, 'expectationMet'> {
-  return expect === undefined ? {} : { expectationMet: meetsExpectation(expect, verdict, [{ results }], { known }) }
+function compared(findings: Findings): Pick<RunRecord, 'expectationMet'> {
+  const { expect, known } = findings.scenario
+  return expect === undefined
+    ? {}
+    : { expectationMet: meetsExpectation(expect, findings.verdict, [findings], { known }) }
 }

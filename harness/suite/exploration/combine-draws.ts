@@ -9,13 +9,13 @@ import {
   type ExplorationResult,
   type ExplorationScope,
   isNamedBySymptom,
-  knownAs,
   type Occurrence,
   type OpenDraws,
   type OtherRun,
   type RunCounts,
   shownIn,
 } from '../../core/results/exploration.ts'
+import { whyKnown } from '../../core/results/known.ts'
 import type { KnownAnomalies, TimedRun } from '../../core/results/suite-result.ts'
 import { UNDRAWN } from '../../scenario/aimed-nemesis.ts'
 import type { JournalEntry } from '../journal.ts'
@@ -153,7 +153,7 @@ function findingOf(seen: readonly Seen[], scope: ExplorationScope, known: KnownA
   const [, ...others] = Map.groupBy(sorted, (each) => workloadBeside(test, each.run.draw.test))
   const apart = isNamedBySymptom(finding) ? others : []
   const alike = seen.filter((each) => !apart.some(([, runs]) => runs.includes(each)))
-  const reason = known[knownAs(finding, known) ?? '']
+  const reason = whyKnown(finding, known)
   const { isAfterStrictLoss: _, ...shown } = finding
   return {
     ...shown,

@@ -5,10 +5,10 @@ import {
   type DrawnTest,
   type DrawRecord,
   type FollowUp,
-  knownAs,
   labelOf,
   type Occurrence,
 } from '../../core/results/exploration.ts'
+import { isKnown } from '../../core/results/known.ts'
 import type { TimedRun } from '../../core/results/suite-result.ts'
 import type { JournalEntry } from '../journal.ts'
 import type { FollowUpOrder, Guide } from '../runner-contract.ts'
@@ -106,7 +106,7 @@ export class ExplorationGuide implements Guide {
     const wasFollowed = (finding: Occurrence): boolean =>
       this.#followed.has(finding.name) || this.#followed.has(labelOf(finding))
     const isOpen = (finding: Occurrence): boolean =>
-      !finding.isOfObservation && !wasFollowed(finding) && knownAs(finding, known) === undefined
+      !finding.isOfObservation && !wasFollowed(finding) && !isKnown(finding, known)
     const all = [...this.#runs.values()]
       .filter(({ folder }) => folder !== undefined)
       .flatMap((run) =>

@@ -1,20 +1,15 @@
 /** Gives a draw the status, the names and the failure by which `known`, baselines and the reports of a suite treat any run. */
 import { capitalized } from '../../../reports/format.ts'
 import { failureOfFinding } from '../../../reports/suite/rows.ts'
-import {
-  counts,
-  type DrawRecord,
-  type ExplorationScope,
-  knownAs,
-  type Occurrence,
-} from '../../core/results/exploration.ts'
-import { isCovered, type JudgedRun, type KnownAnomalies } from '../../core/results/suite-result.ts'
+import { counts, type DrawRecord, type ExplorationScope, type Occurrence } from '../../core/results/exploration.ts'
+import { isKnown, listedName } from '../../core/results/known.ts'
+import type { JudgedRun, KnownAnomalies } from '../../core/results/suite-result.ts'
 import type { CellRun } from '../judged-run.ts'
 
 export type Judging = { readonly scope: ExplorationScope; readonly known?: KnownAnomalies | undefined }
 
 export function failsExploration(finding: Occurrence, { scope, known }: Judging): boolean {
-  return counts(finding, scope) && knownAs(finding, known) === undefined
+  return counts(finding, scope) && !isKnown(finding, known)
 }
 
 /** A draw whose status is unknown has reached no conclusion. A finding that is tolerated does not make up for an undecided check. */
@@ -23,11 +18,7 @@ export function judgedDraw(
   draw: DrawRecord,
   { scope, known = {} }: Judging,
 ): CellRun {
-  const counting = draw.findings.filter((each) => counts(each, scope))
-  // A result keeps only names, so a finding that `known` accepts only by its group is stored under that.
-  const found = counting.map((each) =>
-    isCovered(each.name, Object.keys(known)) ? each.name : (knownAs(each, known) ?? each.name),
-  )
+  const found = draw.findings.filter((each) => counts(each, scope)).map((each) => listedName(each, known))
   const unlisted = draw.findings.find((each) => failsExploration(each, { scope, known }))
   const headline = (unlisted ?? draw.findings[0])?.headline
   const run = {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { meetsExpectation } from '../../../harness/core/results/expectation.ts'
 import { findingNamed, findingsOfRun } from '../../../harness/core/results/finding.ts'
 import { hasOnlyKnown } from '../../../harness/core/results/known.ts'
 
@@ -26,6 +27,24 @@ it('a crash and the exit that it caused are one finding, but a user may still na
 it('a known crash excuses its own exit, and no later one', () => {
   const passes = (seconds) => hasOnlyKnown([runWith([EXITED, CRASHED], seconds)], { [NAME]: 'a link' })
   expect([passes(14.2), passes(40)]).toEqual([true, false])
+})
+
+it('an expected crash excuses its own exit, and so does a known one beside an expected anomaly', () => {
+  const lost = { checker: 'set', verdict: 'invalid', anomalies: [{ name: 'lost-write' }], stats: {} }
+  const outcomes = [14.2, 40].map((seconds) => {
+    const run = runWith([EXITED, CRASHED], seconds)
+    const withLoss = { ...run, results: [...run.results, lost] }
+    return [
+      meetsExpectation({ verdict: 'unknown', anomaly: NAME }, 'unknown', [run]),
+      meetsExpectation({ verdict: 'invalid', anomaly: 'lost-write' }, 'invalid', [withLoss], {
+        known: { [NAME]: 'a link' },
+      }),
+    ]
+  })
+  expect(outcomes).toEqual([
+    [true, true],
+    [false, false],
+  ])
 })
 
 it('a crash that fails nothing excuses no exit', () => {

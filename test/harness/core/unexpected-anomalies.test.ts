@@ -25,7 +25,9 @@ describe('an expected finding', () => {
     ['unexpected-exit', [CRASH, 'unexpected-exit'], {}, false],
     ['unexpected-exit', [CRASH, 'unexpected-exit'], { [CRASH]: 'why' }, true],
   ])('%s is compared with %j, beside the known %j, and is met: %s', (code, kinds, known, isMet) => {
-    expect(meetsExpectation(expectationOf(`unknown:${code}`), 'unknown', [], { kinds, known })).toBe(isMet)
+    expect(meetsExpectation(expectationOf(`unknown:${code}`), 'unknown', [], { kinds, deaths: kinds, known })).toBe(
+      isMet,
+    )
   })
 })
 

@@ -3,6 +3,7 @@ import { withComparison, withOldFailuresPassed, withOldFindingsPassed } from '..
 import { combine } from '../../../../harness/suite/combine.ts'
 import { appendToJournal, beginJournal, readJournals } from '../../../../harness/suite/journal.ts'
 import { countRun, isKept, surplusOf } from '../../../../harness/suite/kept-runs.ts'
+import { promiseText } from '../../../../reports/suite/exploration/sentences.ts'
 import {
   drawEntry,
   finding,
@@ -244,6 +245,11 @@ describe('a crash after a fault that no promise covers', () => {
   it('fails the exploration until the tries of one draw have shown that it needs that fault', () => {
     const draws = [drawEntry(1, [after(['clock'])]), drawEntry(2, [after(['clock', 'disk'])])]
     expect([resultOf(draws).status, resultOf([...draws, proved]).status]).toEqual(['failed', 'passed'])
+  })
+
+  it('is said to count, unless it is a crash of the code that only observes the cluster', () => {
+    const texts = [false, true].map((isOfObservation) => promiseText(after(['clock'], { isOfObservation })))
+    expect(texts).toEqual([expect.stringContaining('It counts'), undefined])
   })
 
   it('still fails it if it also came without that fault', () => {
