@@ -1,4 +1,5 @@
 /** Says whether a finding of an exploration breaks a promise. A fault that no promise covers excuses nothing by merely coming first. */
+import { withCommonMoments } from '../../../nemesis/aimed/common-moments.ts'
 import { asSentence, counted, listed } from '../../../reports/format.ts'
 import { familyIn } from '../../../reports/suspects/fault-steps.ts'
 import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
@@ -34,7 +35,7 @@ export function circumstancesOf(finding: Named, run: Judged, system: System): Ci
   // No fault allows a programming error, so a crash counts until tries have shown that it needs such a fault.
   const isExcused = uncovered.length > 0 && finding.kind !== 'crash'
   const unspecified =
-    whyOpen(finding, record, record.faults, system) ??
+    whyOpen(finding, record, () => withRestarts(record, system), system) ??
     (isExcused ? `${notCovered(uncovered, system)}, which came before it.` : whyDisturbed(finding, record))
   return {
     faultsBefore: before.length,
@@ -46,7 +47,7 @@ export function circumstancesOf(finding: Named, run: Judged, system: System): Ci
 
 /** Only ordeal's own trouble and the system's list of guarantees can excuse what a form has found, since its faults are all promised. */
 export function whyOfAttempt(finding: Named, record: ScriptRecord, system: System): string | undefined {
-  return whyOpen(finding, record, [], system) ?? whyDisturbed(finding, record)
+  return whyOpen(finding, record, () => [], system) ?? whyDisturbed(finding, record)
 }
 
 /** Returns why a crash breaks no promise, if its smallest plan missed it too often for luck when an uncovered fault was left out. */
@@ -94,15 +95,25 @@ function hasStrictLoss(faults: readonly EarlierFault[], { scenario, disks }: Run
   return faults.some(({ fault }) => disks?.powerLosses?.some((loss) => loss.fault === fault))
 }
 
+/** A server that a fault has stopped is away until it has started again, which may take far longer than the fault. */
+function withRestarts(record: RunRecord, system: System): RunRecord['faults'] {
+  const { paceMs } = withCommonMoments(system.moments?.(record.scenario.settings), false)
+  return record.faults.map((fault) => {
+    const { healed } = fault.phases
+    const hasRestart = healed !== undefined && familyIn(record, fault.type)?.effects?.includes('stops-node')
+    return hasRestart ? { ...fault, phases: { ...fault.phases, healed: healed + paceMs * 1e6 } } : fault
+  })
+}
+
 /** Returns the reason if the system leaves open whether the broken guarantee holds. */
 function whyOpen(
   { name }: Named,
   { declared }: Pick<RunRecord, 'declared'>,
-  faults: RunRecord['faults'],
+  faultsOf: () => RunRecord['faults'],
   system: System,
 ): string | undefined {
   const open = declared?.promises?.find(({ promised, explains: { anomalies, after } = {} }) => {
-    const hasCause = after === undefined || longestFaultMs(faults, after.faults, CATCH_UP_MS) > after.ms
+    const hasCause = after === undefined || longestFaultMs(faultsOf(), after.faults, CATCH_UP_MS) > after.ms
     return promised === 'unspecified' && anomalies?.includes(name) && hasCause
   })
   return open && `${system.name} does not say whether this holds: “${open.guarantee}”.`

@@ -265,7 +265,9 @@ describe('a finding is unspecified', () => {
 
   it.each([
     ['kill', 1_000, expect.stringContaining('a replica that was away')],
-    ['kill', 3_000, undefined],
+    ['pause', 3_000, undefined],
+    ['kill', 3_000, expect.stringContaining('a replica that was away')],
+    ['kill', 15_000, undefined],
     ['packet', 1_000, expect.stringContaining('a replica that was away')],
     ['slow', 1_000, undefined],
   ])('only if the fault that the guarantee names was long enough (%s, %i ms)', (type, ms, why) => {
@@ -282,7 +284,7 @@ describe('a finding is unspecified', () => {
     'after two short faults only if the replica had no time between them (the second at %i s)',
     (seconds, why, node = 'n1') => {
       const set = ['topic.cleanup.policy=compact', 'topic.delete.retention.ms=3000']
-      const faults = [faultOf('kill', 5), { ...faultOf('partition', seconds), nodes: [node] }]
+      const faults = [faultOf('pause', 5), { ...faultOf('partition', seconds), nodes: [node] }]
       const scenario = scenarioFromOptions({ system: 'kafka', set }, 1)
       expect(whyOf({ ...violating('aborted-read'), faults }, scenario, kafka)).toEqual(why)
     },
