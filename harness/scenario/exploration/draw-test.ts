@@ -5,6 +5,7 @@
 import { withCommonMoments } from '../../../nemesis/aimed/common-moments.ts'
 import { kill } from '../../../nemesis/families/kill.ts'
 import { power } from '../../../nemesis/families/power.ts'
+import { largestMinority } from '../../../nemesis/targets.ts'
 import { formatDurationMs } from '../../core/duration.ts'
 import { AIMED_POWER } from '../../core/plan/aimed.ts'
 import { FILE_POINTS, FILE_POINTS_ERROR, isFileSweep, isSweep, LOG_POINTS_POWER } from '../../core/plan/sweeps.ts'
@@ -81,14 +82,19 @@ function withLoad(start: Draft, { sizes }: SearchSpace, { pace, plans = [] }: Ra
   // A workload with a low rate of its own does much in each operation.
   const rates = [...usual.filter((each) => each < rate), rate, 2 * rate].filter((each) => each <= Math.max(...usual))
   const inFlight = random.pick(WINDOWS)
-  // Every node has the same points, so a sweep of a larger cluster would only cost more processor time.
-  const possibleSizes = plans.some(isSweep) ? sizes.filter((size) => size === Math.min(...sizes)) : sizes
+  const possibleSizes = plans.some(isSweep) ? sizesOfSweep(sizes) : sizes
   const changes: readonly ScenarioOptions[] = [
     sizes.length === 0 ? {} : { nodes: String(random.pick(possibleSizes)) },
     { rate: String(random.pick(rates)) },
     inFlight === 1 ? {} : { inFlight: String(inFlight) },
   ]
   return changes.reduce((draft, change) => draft.with(change) ?? draft, start)
+}
+
+/** Every node has the same points, so a larger cluster would only cost more processor time. But a smaller one has no failover and no catching up. */
+function sizesOfSweep(sizes: readonly number[]): readonly number[] {
+  const smallest = Math.min(...sizes.filter((size) => largestMinority(size) > 0))
+  return sizes.includes(smallest) ? [smallest] : sizes
 }
 
 function withSettings(start: Draft, { variations }: SearchSpace, { pace }: RandomTurn, random: Random): Draft {

@@ -88,6 +88,13 @@ describe('the tests that an exploration draws', () => {
     expect(new Set(rounds.map(String)).size).toBe(3)
   })
 
+  it('sweep the smallest cluster that survives the loss of a node', async () => {
+    const { tests } = await drawn({ system: 'etcd', powerLoss: true })
+    const space = { ...(await loadSearchSpace({ system: 'etcd', powerLoss: true })), sizes: [1, 5, 3, 1] }
+    const seeds = [...tests.keys()].filter((seed) => /-points/.test(tests[seed].faults[0]))
+    expect(seeds.map((seed) => drawTest(space, seed, turnOf(seed, NO_FORMS)).test.nodes)).toEqual([3, 3, 3])
+  })
+
   it('say which of their settings belong to the workload', async () => {
     const { tests } = await drawn({ system: 'kafka' }, 11)
     expect(tests.map(declaredWorkload)).toEqual(
