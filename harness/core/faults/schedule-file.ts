@@ -18,6 +18,7 @@ const scheduleSchema = v.array(
     }),
     afterElectionNs: v.optional(count),
     awaitsRecoveryNs: v.optional(count),
+    isInBurst: v.optional(v.literal(true)),
     awaitsFailoverNs: v.optional(count),
     nodes: v.optional(v.array(v.string())),
   }),
