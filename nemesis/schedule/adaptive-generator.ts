@@ -40,7 +40,7 @@ export type AdaptiveRun = {
   /** Returns the nodes that this fault of the schedule has hit, or undefined if it is not in force. */
   nodesHit(fault: number): readonly string[] | undefined
   /** Returns true while the next fault must wait, because the system has not recovered and its recovery time is not over. */
-  holdsBack(nowNs: number, isInBurst?: boolean): boolean
+  holdsBack(nowNs: number): boolean
   /** A run may outlast `timeNs`. It then chooses which faults still come, and must learn when none is left. */
   readonly overtime?:
     | {
@@ -109,7 +109,7 @@ class Adaptive implements Generator {
     const wanted = this.#nextWanted(timeNs)
     if (wanted > position) return { type: 'pending', next: this.#with({ position: wanted, dueNs: undefined }) }
     if (timeNs < (dueNs ?? 0)) return { type: 'pending', next: this }
-    if (this.#awaitsRecovery() && this.#plan.holdsBack(timeNs, moment.planned.isInBurst)) {
+    if (this.#awaitsRecovery() && this.#plan.holdsBack(timeNs)) {
       this.#plan.overtime?.postpone(timeNs)
       return { type: 'pending', next: this.#with({ heldNs: timeNs, dueNs: undefined }) }
     }

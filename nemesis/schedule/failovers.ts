@@ -52,25 +52,17 @@ export function isLeadersTurn(turn: number, families: number): boolean {
 }
 
 /** Says whether faults wait for failovers and for recovery. Durations that the user chose are never extended by such waits. */
-export type FaultWaits = {
-  readonly forFailover?: FailoverFamily | undefined
-  readonly forRecovery: boolean
-  /** The number of windows from one wait for a full recovery to the next. */
-  readonly burst?: number | undefined
-}
+export type FaultWaits = { readonly forFailover?: FailoverFamily | undefined; readonly forRecovery: boolean }
 
 /** Marks the faults that last until another node leads, and those that wait until the system works again. */
-export function withWaits(schedule: Schedule, { forFailover, forRecovery, burst = 1 }: FaultWaits): Schedule {
+export function withWaits(schedule: Schedule, { forFailover, forRecovery }: FaultWaits): Schedule {
   let healedNs = Number.NaN
-  let quiets = 0
   return schedule.map((planned, i) => {
-    const awaitsRecovery = forRecovery && planned.atNs >= healedNs
-    if (awaitsRecovery) quiets += 1
+    const followsQuiet = planned.atNs >= healedNs
     healedNs = Math.max(i === 0 ? 0 : healedNs, planned.atNs + planned.durationNs)
     return {
       ...planned,
-      ...(awaitsRecovery && { awaitsRecoveryNs: RECOVERY_WAIT_NS }),
-      ...(awaitsRecovery && quiets % burst !== 0 && { isInBurst: true as const }),
+      ...(forRecovery && followsQuiet && { awaitsRecoveryNs: RECOVERY_WAIT_NS }),
       ...(forFailover?.(planned.fault) && { awaitsFailoverNs: FAILOVER_WAIT_NS }),
     }
   })

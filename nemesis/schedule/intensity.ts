@@ -23,8 +23,6 @@ export type RotationStyle = {
   readonly outagePercent: number
   /** If true, families that have `planLasting` draw only faults under which the cluster can keep working. */
   readonly isTolerable: boolean
-  /** Only one of this many windows waits until every node has recovered. The others begin as soon as the cluster works. */
-  readonly burst?: number
 }
 
 export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
@@ -67,6 +65,5 @@ export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
     atOnce: [2, 3, 3, 4],
     outagePercent: 25,
     isTolerable: false,
-    burst: 5,
   },
 }

@@ -15,7 +15,6 @@ import {
   withFollowerFirst,
   withWaits,
 } from './failovers.ts'
-import { STYLES } from './intensity.ts'
 import { planLongFaults } from './long-faults.ts'
 import type { Span } from './pace.ts'
 import { planRotation } from './rotation.ts'
@@ -67,7 +66,6 @@ export function planFaults(scenario: Scenario, requests: readonly FaultRequest[]
   return withWaits(withClocksApart(withTurnsOfAll(schedule, plan), plan), {
     forFailover: awaitsFailovers && faultTime === undefined && faultMs === undefined ? familyOf : undefined,
     forRecovery: pace === 'adaptive' && quietTime === undefined,
-    burst: intensity && STYLES[intensity].burst,
   })
 }
 

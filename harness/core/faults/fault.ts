@@ -82,8 +82,6 @@ export type PlannedFault = {
   readonly afterElectionNs?: number
   /** If set, the fault is delayed by up to this many nanoseconds, until the system has recovered from the previous one. */
   readonly awaitsRecoveryNs?: number
-  /** If set, the fault waits for the cluster but not for single nodes, so it may hit one that is still starting or catching up. */
-  readonly isInBurst?: true
   /** If set, the fault lasts until an unaffected node becomes leader, but at most this many nanoseconds longer than planned. */
   readonly awaitsFailoverNs?: number
   /** If set, the fault hits these nodes instead of drawing them, and it is skipped if there are none. */

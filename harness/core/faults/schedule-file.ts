@@ -18,7 +18,6 @@ const scheduleSchema = v.array(
     }),
     afterElectionNs: v.optional(count),
     awaitsRecoveryNs: v.optional(count),
-    isInBurst: v.optional(v.literal(true)),
     awaitsFailoverNs: v.optional(count),
     nodes: v.optional(v.array(v.string())),
   }),

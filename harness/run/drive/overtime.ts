@@ -65,9 +65,7 @@ export class Overtime {
     let id = drawn.reduce((last, planned) => Math.max(last, planned.id), 0)
     for (const { request, model } of Array.from({ length: SPARES_PER_REQUEST }, () => models).flat()) {
       this.#spares.set(++id, request)
-      // A fault may have missed because its node was still starting, so its spare waits for every node.
-      const { isInBurst: _, ...alone } = model
-      this.schedule.push({ ...alone, ...waits, id, atNs: healedNs + quietNs })
+      this.schedule.push({ ...model, ...waits, id, atNs: healedNs + quietNs })
       healedNs += quietNs + model.durationNs
     }
     const longestNs = this.schedule.reduce((most, { durationNs }) => Math.max(most, durationNs), quietNs)

@@ -47,7 +47,7 @@ export type LiveParts = {
   readonly faultChanges?: () => number
   readonly lastFaultNs?: () => number
   /** Returns true while the next fault must wait for the system to recover. */
-  readonly holdsBack: (nowNs: number, isInBurst?: boolean) => boolean
+  readonly holdsBack: (nowNs: number) => boolean
   readonly closing: ClosingPhase
 }
 

@@ -36,8 +36,7 @@ export class ReadyWaits implements Awaited {
   }
 
   /** Checks the nodes once after each heal, unless all of them soon serve a request. The next fault waits until that check has ended. */
-  isDue(nowNs: number, calmNs: number, isInBurst: boolean): boolean {
-    if (isInBurst) return false
+  isDue(nowNs: number, calmNs: number): boolean {
     const { host, recoveryMs } = this.#parts
     if (this.#question?.calmNs === calmNs) return this.#question.endedNs === undefined
     const leftMs = recoveryMs - (nowNs - calmNs) / 1e6

@@ -73,12 +73,11 @@ export class RequestWaits implements Awaited {
     if (key !== undefined && ON_QUEUE.has(f)) this.#note('queues', key, op, isAnswered, calmNs)
   }
 
-  isDue(nowNs: number, calmNs: number, isInBurst: boolean): boolean {
+  isDue(nowNs: number, calmNs: number): boolean {
     if (nowNs - calmNs >= RECOVERY_TIMES_MAX * this.#recoveryNs) return false
     const stands = ({ fromNs }: Wait, scope: Scope) =>
       fromNs < calmNs || nowNs - fromNs >= Math.max(HELD_NS, 2 * this.#usualNs[scope])
-    const isLacking = this.#lacks(nowNs, stands).some(({ scope }) => !isInBurst || scope !== 'nodes')
-    return isLacking && this.#overdue(nowNs, calmNs).length === 0
+    return this.#lacks(nowNs, stands).length > 0 && this.#overdue(nowNs, calmNs).length === 0
   }
 
   giveUp(nowNs: number, calmNs: number): readonly Standstill[] {

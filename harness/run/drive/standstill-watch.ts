@@ -24,8 +24,8 @@ export type Standstill = {
 /** One kind of thing that can stand still. `calmNs` is the time since which no fault has been in force. */
 export type Awaited = {
   note?(op: ClientOp, calmNs: number | undefined): void
-  /** Returns true if something stands still, and its time to recover is not over yet. In a burst, single nodes do not count. */
-  isDue(nowNs: number, calmNs: number, isInBurst: boolean): boolean
+  /** Returns true if something stands still, and its time to recover is not over yet. */
+  isDue(nowNs: number, calmNs: number): boolean
   /** Returns what has not recovered in its time, and stops waiting for it. It is called when the next fault begins. */
   giveUp?(nowNs: number, calmNs: number): readonly Standstill[]
 }
@@ -50,10 +50,10 @@ export class StandstillWatch {
   }
 
   /** Returns true while the next fault must wait. */
-  readonly holdsBack: (nowNs: number, isInBurst?: boolean) => boolean = (nowNs, isInBurst = false) => {
+  readonly holdsBack: (nowNs: number) => boolean = (nowNs) => {
     const { sinceNs } = this.#calm
     if (sinceNs === undefined || this.#doubt !== undefined) return false
-    const isHeld = this.#awaited.some((each) => each.isDue(nowNs, sinceNs, isInBurst))
+    const isHeld = this.#awaited.some((each) => each.isDue(nowNs, sinceNs))
     if (isHeld) this.#heldNs = nowNs
     return isHeld
   }

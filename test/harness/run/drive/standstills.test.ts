@@ -28,14 +28,6 @@ describe('a random fault', () => {
     expect(outcome.doubts[0].sentence).toMatch(/only after ordeal had injected the fault 'kill' on n\d at [67]\.\d s$/)
   })
 
-  it('of a burst waits for the store and its reads, but not for one node', () => {
-    const options = { ...ADAPTIVE, laterKill: { ...ADAPTIVE.laterKill, isInBurst: true } }
-    const sick = [() => true, ({ isWrite }) => !isWrite, ({ node }) => node === 'n2']
-    const outcomes = sick.map((isHit) => inSimulator('list', untilCured(isHit), options))
-    expect(outcomes.map(({ codes }) => codes)).toEqual([['standstill'], ['standstill'], []])
-    expect(secondKillAt(outcomes[2])).toBe(4)
-  })
-
   it('waits for consumers that get nothing', () => {
     const dataFor = ({ f, restarts }) => restarts === 1 && f === 'consume' && new Data()
     expect(inSimulator('queue', { dataFor }, { ...ADAPTIVE, rate: '200' }).codes).toEqual(['standstill'])
