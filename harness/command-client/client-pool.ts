@@ -3,8 +3,8 @@
  * fault often hits all clients of a node together, so one spare process is started in advance for each open client.
  *
  * On a busy machine a process may need longer to start than an operation may take. Replacing it would add to the load,
- * until no process ever answers. So once a process has been closed while it was starting, each later one gets its
- * first request only when it has started, and a process that got no request is used again.
+ * until no process ever answers. So once a process has been closed while it was starting, the later ones start in turns,
+ * which leaves processors for the servers. Each gets its first request only when it has started, and one that got none is used again.
  */
 import { type AsyncClient, CLIENT_STARTING } from '../contracts/client.ts'
 import { until } from '../contracts/until.ts'
@@ -13,6 +13,11 @@ import { isRenewal } from './renewal.ts'
 
 const LOOK_AGAIN_MS = 20
 const STILL_STARTING = { code: CLIENT_STARTING, message: 'the process of the client was still starting' }
+/** The next process starts after this long at the latest, because some programs never become idle. */
+const LONGEST_TURN_MS = 1_000
+
+/** All pools share the machine, so they share the turns too. */
+let turn: { readonly client: CommandClient; readonly endMs: number } | undefined
 
 export class ClientPool {
   /** These processes have had no request. The oldest comes first. */
@@ -26,21 +31,25 @@ export class ClientPool {
     // The final reads need new connections, but a spare may have connected long ago. So close the spares, and start no more, since the run is ending.
     const wantsSpares = !isRenewal()
     const retired = Promise.all((wantsSpares ? [] : this.#spares.splice(0)).map((spare) => spare.close()))
-    const client = this.#spares.shift() ?? start()
+    let client = this.#spares.shift() ?? this.#startInTurn(start)
     let [isHeld, isClosed] = [true, false]
     this.#open += 1
     const released = (async () => {
-      const isFree = () => isClosed || !this.#startsSlowly || !client.isStarting
+      const isFree = (): boolean => {
+        if (isClosed) return true
+        client ??= this.#startInTurn(start)
+        return client !== undefined && (!this.#startsSlowly || !client.isStarting)
+      }
       // A client that need not wait is released before `open` returns.
       if (!isFree()) await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, isFree)
       if (isClosed) return
       isHeld = false
-      while (wantsSpares && this.#spares.length < this.#open) this.#spares.push(start())
+      if (wantsSpares) this.#addSpares(start)
     })().catch(() => {}) // A spare is optional. If no process can be started, a later `open` throws.
     return {
       invoke: async (request, deadlineMs) => {
         if (isHeld) await released
-        return isHeld
+        return isHeld || client === undefined
           ? { type: 'info', value: request.value, error: STILL_STARTING }
           : client.invoke(request, deadlineMs)
       },
@@ -48,12 +57,28 @@ export class ClientPool {
         if (isClosed) return
         isClosed = true
         this.#open -= 1
-        this.#startsSlowly ||= client.isStarting
-        if (isHeld) this.#spares.unshift(client)
-        await Promise.all([isHeld ? released : client.close(), retired])
+        this.#startsSlowly ||= client?.isStarting === true
+        if (isHeld && client !== undefined) this.#spares.unshift(client)
+        await Promise.all([isHeld ? released : client?.close(), retired])
         // End the spare processes if no client is open. A run that replaces its only client has opened the new one by now.
         if (this.#open === 0) await Promise.all(this.#spares.splice(0).map((spare) => spare.close()))
       },
     }
+  }
+
+  #addSpares(start: () => CommandClient): void {
+    while (this.#spares.length < this.#open) {
+      const spare = this.#startInTurn(start)
+      if (spare === undefined) return
+      this.#spares.push(spare)
+    }
+  }
+
+  /** Returns undefined if another process has its turn. */
+  #startInTurn(start: () => CommandClient): CommandClient | undefined {
+    if (!this.#startsSlowly) return start()
+    if (turn?.client.isStarting && performance.now() < turn.endMs) return undefined
+    turn = { client: start(), endMs: performance.now() + LONGEST_TURN_MS }
+    return turn.client
   }
 }

@@ -12,3 +12,22 @@ it('leaves no unhandled rejection if a spare process cannot be started', async (
   await nextTurn()
   expect(() => pool.open(start)).toThrow('ENOMEM')
 })
+
+it('starts one process at a time, in all pools, once a process was too slow to start', async () => {
+  const started = []
+  const start = () => started[started.push({ isStarting: true, invoke: async () => ({ type: 'ok' }), close() {} }) - 1]
+  const pools = [new ClientPool(), new ClientPool()]
+  for (const pool of pools) await pool.open(start).close()
+  started.length = 0
+  const clients = [...pools, ...pools].map((pool) => pool.open(start))
+  const answers = Promise.all(clients.map((client) => client.invoke({ f: 'read', value: null }, 100)))
+  expect(started).toHaveLength(1)
+  await vi.waitFor(() => {
+    const starting = started.filter(({ isStarting }) => isStarting)
+    for (const each of starting) each.isStarting = false
+    expect(starting).toEqual([])
+    expect(started.length).toBeGreaterThanOrEqual(4)
+  }, 10_000)
+  expect(await answers).toEqual(Array(4).fill({ type: 'ok' }))
+  await Promise.all(clients.map((client) => client.close()))
+})
