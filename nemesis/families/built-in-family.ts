@@ -22,6 +22,8 @@ export type PlanFamily = Omit<BuiltInFamily, 'group'> & {
 
 export type BuiltInFamily = FaultFamily & {
   readonly group: FaultGroup
+  /** The fault is a procedure that waits for the servers, such as an upgrade, so it takes seconds however short it is planned. */
+  readonly isProcedure?: true
   /** On containers, these replace the fault type's `plan` and `planDefaults`, which pick random and default parameters (real-files.ts). */
   readonly onRealFiles?: Pick<FaultFamily, 'plan' | 'planDefaults'>
   /** Why the simulator cannot inject these faults although it has all that `needs` lists, such as 'simulated disks have no size'. */

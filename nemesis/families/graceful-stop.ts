@@ -10,6 +10,7 @@ export const gracefulStop: BuiltInFamily = {
   ...CRASH,
   type: 'graceful-stop',
   awaitsFailover: true,
+  isProcedure: true,
   summary: 'asks server processes to shut down (SIGTERM) and restarts them on their data',
   sentence: '{nodes} {was} shutting down or stopped',
   needs: ['shutdown', 'process'],

@@ -9,6 +9,7 @@ export const members: BuiltInFamily = {
   type: 'members',
   summary: 'removes members from the running cluster and adds them back',
   group: 'none',
+  isProcedure: true,
   needs: ['admin'],
   targets: ['one', 'minority', 'leader'],
   minNodes: 2,

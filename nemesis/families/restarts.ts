@@ -32,6 +32,7 @@ const PARAMETERS = {
 export const restartStorm: BuiltInFamily = {
   ...CRASH,
   type: 'restart-storm',
+  isProcedure: true,
   summary: 'kills and restarts server processes several times in a row',
   parameters: PARAMETERS,
   plan: (random, target) => ({
@@ -51,6 +52,7 @@ export const restartStorm: BuiltInFamily = {
 export const rollingRestart: BuiltInFamily = {
   ...CRASH,
   type: 'rolling-restart',
+  isProcedure: true,
   summary: 'kills and restarts one server process after another, and waits until all nodes answer before the next',
   targets: ['all'],
   minNodes: 2,

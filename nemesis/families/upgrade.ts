@@ -11,6 +11,7 @@ export const upgrade: BuiltInFamily = {
   summary:
     'restarts the next node on the version of --upgrade-to; when all run it, finalizes the upgrade or takes them back one by one',
   group: 'none',
+  isProcedure: true,
   needs: ['version'],
   targets: ['all'],
   parameters: ORDER,

@@ -8,6 +8,7 @@ import type { Draft } from '../draft.ts'
 import { toleratesMonotonicSkew, whyNotInjected } from '../possible-families.ts'
 import { disclaimerOf, isPromised } from '../promised-faults.ts'
 import type { SearchSpace } from './search-space.ts'
+import type { RandomTurn } from './turns.ts'
 
 /** Damage after an unspecified fault breaks no promise, so a promised fault is drawn this many times as often. */
 const PROMISED_WEIGHT = 3
@@ -15,12 +16,18 @@ const PROMISED_WEIGHT = 3
 /** `isImpossible` is set if the system or its runtime cannot inject the fault at all. */
 export type WhyNotDrawn = { readonly why: string; readonly isImpossible?: true }
 
-/** Returns the draft with `least` to four families. The first takes nodes out, so that every test has failovers or restarts. */
-export function withFamilies(start: Draft, space: SearchSpace, least: number, random: Random): Draft {
+/** Returns the draft with two to four families, or four for a storm. The first takes nodes out, so that every test has failovers or restarts. */
+export function withFamilies(
+  start: Draft,
+  space: SearchSpace,
+  { pace, skipsProcedures }: RandomTurn,
+  random: Random,
+): Draft {
   let draft = start
   const chosen: BuiltInFamily[] = []
-  let left = BUILT_IN_FAMILIES.filter((family) => whyNotDrawn(family, start, space) === undefined)
-  const wanted = random.integer(least, 4)
+  const fitting = BUILT_IN_FAMILIES.filter(({ isProcedure }) => !(isProcedure && skipsProcedures))
+  let left = fitting.filter((family) => whyNotDrawn(family, start, space) === undefined)
+  const wanted = pace === 'storm' ? 4 : random.integer(2, 4)
   while (chosen.length < wanted && left.length > 0) {
     const outages = left.filter(({ group, needs }) => group === 'partition' || needs.includes('process'))
     // Many bugs need one node that has fallen behind and another that restarts, so the second family is often an outage too.

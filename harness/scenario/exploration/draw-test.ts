@@ -111,7 +111,8 @@ function assignmentsDrawn(choices: ValueChoices | undefined, random: Random): re
   return Object.entries(choices ?? {}).map(([name, values]) => `${name}=${random.pick(values)}`)
 }
 
-function withFaults(start: Draft, space: SearchSpace, { plans = [], pace }: RandomTurn, random: Random): Draft {
+function withFaults(start: Draft, space: SearchSpace, turn: RandomTurn, random: Random): Draft {
+  const { plans = [], pace } = turn
   const { system, scenario } = start.run
   // A fault that must outlast a lease takes the time of several failovers.
   const faultMs = scenario.election?.faultMs ?? system.faultMs ?? 0
@@ -130,7 +131,7 @@ function withFaults(start: Draft, space: SearchSpace, { plans = [], pace }: Rand
     const planned = withPlan(start, { nemesis: plan, ...length }, space)
     if (planned !== undefined) return planned
   }
-  const draft = withFamilies(start.with({ time }) ?? start, space, pace === 'storm' ? 4 : 2, random)
+  const draft = withFamilies(start.with({ time }) ?? start, space, turn, random)
   const { intensity, faultTime } = draft.options
   if (intensity !== undefined || faultTime !== undefined) return draft
   // Safety is promised however many nodes are out, and for however long. So some tests let faults overlap freely, or outlast timeouts.

@@ -6,7 +6,12 @@ import { AIMED, AIMED_POWER } from '../../core/plan/aimed.ts'
 import { FILE_POINTS, FILE_POINTS_ERROR, LOG_POINTS, LOG_POINTS_POWER } from '../../core/plan/sweeps.ts'
 
 /** A turn takes the first of its `plans` that is possible, and otherwise draws families of faults. A storm has many short faults. */
-export type RandomTurn = { readonly plans?: readonly string[]; readonly pace?: 'storm' | 'long' }
+export type RandomTurn = {
+  readonly plans?: readonly string[]
+  readonly pace?: 'storm' | 'long'
+  /** One procedure, such as a rolling restart, would take most of a storm's time. */
+  readonly skipsProcedures?: true
+}
 
 export type SeedTurn<Form> = RandomTurn | { readonly form: Form }
 
@@ -15,7 +20,8 @@ export type FormsToDraw<Form> = { readonly early: readonly Form[]; readonly othe
 
 /** The cycle has a prime length, as each round of turns in it does, so that a shard, which takes every nth seed, passes through all of them. */
 const CYCLE = 101
-const STORM: RandomTurn = { pace: 'storm' }
+const STORM: RandomTurn = { pace: 'storm', skipsProcedures: true }
+const ANY_STORM: RandomTurn = { pace: 'storm' }
 
 /** Rounds a random seed down to the start of its cycle. */
 export function firstOfCycle(seed: number): number {
@@ -31,13 +37,13 @@ export function turnOf<Form>(seed: number, { early, others }: FormsToDraw<Form>)
     turns.push(
       STORM,
       { plans: [FILE_POINTS] },
-      STORM,
+      ANY_STORM,
       nextForm(),
       STORM,
       { plans: isEven ? [AIMED_POWER, AIMED] : [AIMED] },
       STORM,
       { plans: [FILE_POINTS_ERROR] },
-      STORM,
+      ANY_STORM,
       isEven ? { pace: 'long' } : {},
       nextForm(),
       STORM,

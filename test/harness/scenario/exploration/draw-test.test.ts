@@ -88,6 +88,14 @@ describe('the tests that an exploration draws', () => {
     expect(new Set(rounds.map(String)).size).toBe(3)
   })
 
+  it('have slow procedures, such as rolling restarts, in only a third of the storms', async () => {
+    const { all } = await drawn({ system: 'etcd' }, 52)
+    const storms = all.filter(({ options }) => options.intensity === 'storm')
+    const slow = storms.filter(({ test }) => /restart|members|upgrade|graceful/.test(test.faults))
+    expect(slow.length).toBeGreaterThan(2)
+    expect(slow.length).toBeLessThanOrEqual(storms.length / 3)
+  })
+
   it('sweep the smallest cluster that survives the loss of a node', async () => {
     const { tests } = await drawn({ system: 'etcd', powerLoss: true })
     const space = { ...(await loadSearchSpace({ system: 'etcd', powerLoss: true })), sizes: [1, 5, 3, 1] }
