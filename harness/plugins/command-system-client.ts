@@ -24,6 +24,9 @@ export function commandClient(command: readonly string[]): ClientOpener {
   return Object.assign(opener, { isProgram: true })
 }
 
+/** A definition may call `commandClient` anew for each client, so the pools must outlive that call. */
+const pools = new Map<string, ClientPool>()
+
 type Targets = { readonly [service: string]: ServerAddress }
 
 /** Returns the name of the variable that gives a client the address of this service. */
@@ -45,7 +48,6 @@ export function servicesClient(
   run: RunChoices,
   seeds?: readonly ServerAddress[],
 ) => AsyncClient {
-  const pools = new Map<string, ClientPool>()
   const open = (
     addresses: readonly ServerAddress[],
     services: readonly string[],
@@ -67,7 +69,7 @@ export function servicesClient(
       return new CommandClient(command, environment, target, undefined, folder)
     }
     // A process of an earlier run with the same address would have another environment.
-    const place = JSON.stringify([target, others, ofRun])
+    const place = JSON.stringify([command, folder, standIn, services, target, others, ofRun])
     const pool = pools.get(place) ?? new ClientPool()
     pools.set(place, pool)
     const seeds = others.slice(services.length)

@@ -47,8 +47,7 @@ export function resolveTargets(
   const resolveAmong = (among: readonly string[], ...[fault, leader, id, inForce]: Parameters<ResolveTarget>) => {
     // A removed member is no target, because it serves nobody, and a real server stops once it is removed.
     const isMember = (node: string) => node === leader || !isRemoved(node, inForce, cluster)
-    const { target, type } = fault
-    const family = families.find((each) => each.type === type)
+    const family = families.find(({ type }) => type === fault.type)
     const called = family?.needs.some(isClientPort) === true ? nodesWithClients(cluster, roles) : cluster
     const spared = family === undefined ? [] : sparedBy(family, cluster, roles)
     const nodes = among.filter((node) => called.includes(node) && isMember(node) && !spared.includes(node))
@@ -57,6 +56,10 @@ export function resolveTargets(
     const isFree = (node: string) => !avoided.includes(node)
     if (hitsFollowers(fault))
       return leader === undefined ? undefined : nodes.filter((node) => node !== leader && isFree(node))
+    // A fault may be unable to hit the leader, as one on the clients' links is if they call only a proxy.
+    const isLeaderSpared = leader !== undefined && cluster.includes(leader) && !nodes.includes(leader)
+    if (isLeaderSpared && fault.target === 'leader') return undefined
+    const target = isLeaderSpared && fault.target === 'follower' ? 'one' : fault.target
     const amongFree = (out: readonly string[] = []) =>
       resolveAmongUsable(target, nodes, leader, random, [...avoided, ...out])?.filter(isFree)
     if (intensity === undefined) return amongFree()
