@@ -41,6 +41,23 @@ export const SIMULATOR = [
 const hits = ([{ verdict, moments, inForce, operations }]) =>
   `${verdict}; ${n(operations)} operations; ${sum(Object.values(moments))} of ${inForce} faults hit a moment`
 
+const searched = (searches) => `${total(searches, 'concluded')} of ${total(searches, 'draws')} draws had a conclusion`
+const faultRates = ([{ now, release, ratio }]) =>
+  `${n(now)} against ${n(release)}, which is ${ratio} times; the target is 3`
+
+export const SEARCH = [
+  [
+    '[real bugs in six searches of 20 min](../findings/README.md#what-a-blind-search-finds), against 0.8.0',
+    'search-bugs',
+    ([{ now, release }]) =>
+      `${now.count} against ${release.count}; ${now.withoutFilePoints} without \`file-points\`; ${now.untraced.length} findings untraced; the target is twice as many`,
+  ],
+  ['those searches', 'search-now-*', searched],
+  ['the same searches with 0.8.0', 'search-release-*', searched],
+  ['confirmed faults an hour on etcd, against 0.8.0', 'search-faults-etcd', faultRates],
+  ['the same on RabbitMQ', 'search-faults-rabbitmq', faultRates],
+]
+
 export const AIMED = [
   ['etcd 3.7.5 with frequent snapshots, 10 min', 'aimed-etcd', hits],
   ['a quorum queue of RabbitMQ 4.3.6, 10 min', 'aimed-rabbitmq', hits],

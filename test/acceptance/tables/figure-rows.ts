@@ -5,7 +5,7 @@
 
 import { sum } from '../../bench/numbers.ts'
 import { BROKERS } from './broker-rows.ts'
-import { AIMED, SIMULATOR } from './campaign-rows.ts'
+import { AIMED, SEARCH, SIMULATOR } from './campaign-rows.ts'
 import { LAUNCHER } from './launcher-rows.ts'
 import { CLOCKS, CONFIGURATION, OUTAGES } from './own-cluster-rows.ts'
 import { OWN_RAFT } from './own-raft-rows.ts'
@@ -377,6 +377,7 @@ export const SECTIONS = {
   'An event-driven shop': SHOP,
   Simulator: SIMULATOR,
   'Aimed faults on real clusters': AIMED,
+  'Blind search': SEARCH,
   Faults: FAULTS,
   'Clock skew': CLOCKS,
   Outages: OUTAGES,
