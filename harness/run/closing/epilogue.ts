@@ -152,6 +152,7 @@ export class Epilogue {
     const mayLag = (readsMayBeOld ?? asksOnlyDurability) === true || !isShippedWorkload(workload.name)
     const workers = called.slice(0, scenario.concurrency).map((_, worker) => worker)
     return {
+      nodes,
       recoveryNs,
       votersWith: (leader = called[0] as string) => nodesLedBy(nodes, scenario.roles, leader),
       // A client that follows the leader finds it from any worker, and so does one that calls a gateway.

@@ -31,6 +31,7 @@ const FIRST_CUT = 1_000_000
 const PAUSE_NS = { afterWrite: 50_000_000, afterReads: 1_000_000_000 }
 
 export type TurnParts = {
+  readonly nodes: readonly string[]
   /** Returns the nodes that elect this one, itself included. */
   votersWith(leader: string | undefined): readonly string[]
   /** Returns the workers through which this node may be reached, the best first. A node without any gets no turn. */
@@ -173,8 +174,16 @@ export class LeaderTurns {
     }
     this.#down = yield* this.#asNemesis(crashedAmong(side))
     if (this.#down !== undefined) return `${this.#down} was down`
-    if (this.doubt === undefined) yield* this.#awaitAnyCommit(side, untilNs - withinNs)
+    if (this.doubt === undefined && !(yield* this.#mayKeepLeaderOutside(side)))
+      yield* this.#awaitAnyCommit(side, untilNs - withinNs)
     return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
+  }
+
+  /** The cut parts only the voters. If other nodes choose the leader, as sentinels do, they still reach it and are right to keep it. */
+  *#mayKeepLeaderOutside(side: readonly string[]): Stages<boolean> {
+    if (this.#parts.nodes.length === this.#voters.length) return false
+    const { leader } = yield* this.#asNemesis(this.#parts.leader())
+    return leader !== undefined && !side.includes(leader)
   }
 
   /**

@@ -313,3 +313,34 @@ it('calls no side a connected majority if one of its servers is down, and then e
   expect([turns.doubt, nowNs]).toEqual([undefined, 1e9])
   expect(turns.notChecked).toEqual(Array(3).fill(expect.stringContaining('because n1 was down')))
 })
+
+it.each([
+  [['n1', 'n2', 'n3'], 'standstill'],
+  [['n1', 'n2', 'n3', 'sentinel'], undefined],
+])('in a cluster of %j, a majority that does not replace a cut-off leader is the finding %s', (nodes, code) => {
+  const parts = {
+    nodes,
+    votersWith: () => ['n1', 'n2', 'n3'],
+    workersAt: (node) => (node === 'n3' ? [0] : []),
+    *leader() {
+      return yield { ask: 'leader' }
+    },
+    recoveryNs: 1e9,
+  }
+  let nowNs = 0
+  const writes = {
+    unusedKey: () => 'k',
+    *send() {
+      // Only the first write succeeds, while the leader is still on the side of the majority.
+      nowNs += 1e9
+      return { isServed: nowNs === 1e9, nowNs: yield }
+    },
+  }
+  const turns = new LeaderTurns(parts, writes)
+  const stages = turns.run(undefined)
+  while (!stages.next(nowNs).done)
+    for (let asked = turns.task.next(); !asked.done; )
+      asked = turns.task.next({ leader: 'n1', measurement: { holds: true } })
+  expect(turns.doubt?.code).toBe(code)
+  expect(turns.notChecked.at(-1)).toContain('no write succeeded')
+})

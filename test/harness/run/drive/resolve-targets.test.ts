@@ -142,3 +142,9 @@ it('kills the server first, then each service that no client calls, and then any
   expect(new Set(runs.map((hit) => hit.slice(1, 3).join()))).toEqual(new Set(['mail,worker', 'worker,mail']))
   expect(new Set(runs.map((hit) => hit[3]))).toEqual(new Set(nodes))
 })
+
+it("skips a fault on the clients' links that is aimed at a leader which no client calls", () => {
+  const roles = NODES.map((_, i) => (i < 2 ? { role: 'proxy' } : { role: 'data', clients: false }))
+  const scenario = { ...scenarioFromOptions({ nodes: '5' }, 1), roles }
+  expect(['leader', 'follower'].map((target) => hits(scenario, 'client-cut', target, []))).toEqual([[], []])
+})
