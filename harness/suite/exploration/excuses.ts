@@ -1,5 +1,4 @@
 /** Says whether a finding of an exploration breaks a promise. A fault that no promise covers excuses nothing by merely coming first. */
-import { withCommonMoments } from '../../../nemesis/aimed/common-moments.ts'
 import { asSentence, counted, listed } from '../../../reports/format.ts'
 import { familyIn } from '../../../reports/suspects/fault-steps.ts'
 import { periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
@@ -97,11 +96,11 @@ function hasStrictLoss(faults: readonly EarlierFault[], { scenario, disks }: Run
 
 /** A server that a fault has stopped is away until it has started again, which may take far longer than the fault. */
 function withRestarts(record: RunRecord, system: System): RunRecord['faults'] {
-  const { paceMs } = withCommonMoments(system.moments?.(record.scenario.settings), false)
+  const restartMs = system.moments?.(record.scenario.settings).paceMs ?? CATCH_UP_MS
   return record.faults.map((fault) => {
     const { healed } = fault.phases
     const hasRestart = healed !== undefined && familyIn(record, fault.type)?.effects?.includes('stops-node')
-    return hasRestart ? { ...fault, phases: { ...fault.phases, healed: healed + paceMs * 1e6 } } : fault
+    return hasRestart ? { ...fault, phases: { ...fault.phases, healed: healed + restartMs * 1e6 } } : fault
   })
 }
 
