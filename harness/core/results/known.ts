@@ -84,5 +84,6 @@ export function isKnown(anomaly: Named, known: KnownAnomalies = {}): boolean {
 /** Returns the reason or the link with which the user has listed the anomaly, if any. */
 export function whyKnown(anomaly: Named, known: KnownAnomalies): string | undefined {
   const name = listedName(anomaly, known)
-  return known[name] ?? Object.entries(known).find(([listed]) => isCovered(name, [listed]))?.[1]
+  if (Object.hasOwn(known, name)) return known[name]
+  return Object.entries(known).find(([listed]) => isCovered(name, [listed]))?.[1]
 }

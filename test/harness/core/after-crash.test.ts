@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { meetsExpectation } from '../../../harness/core/results/expectation.ts'
 import { findingNamed, findingsOfRun } from '../../../harness/core/results/finding.ts'
-import { hasOnlyKnown } from '../../../harness/core/results/known.ts'
+import { hasOnlyKnown, isKnown } from '../../../harness/core/results/known.ts'
 
 const NAME = 'crash-panic-in-apply-abcdef'
 const CRASHED = { code: 'crash', name: NAME, sentence: 'n1 logged a crash' }
@@ -45,6 +45,10 @@ it('an expected crash excuses its own exit, and so does a known one beside an ex
     [true, true],
     [false, false],
   ])
+})
+
+it('an anomaly is not known merely because every object has a property of its name', () => {
+  expect(isKnown({ name: 'constructor' }, { degraded: 'by design' })).toBe(false)
 })
 
 it('a crash that fails nothing excuses no exit', () => {
