@@ -13,10 +13,10 @@ import { isRenewal } from './renewal.ts'
 
 const LOOK_AGAIN_MS = 20
 const STILL_STARTING = { code: CLIENT_STARTING, message: 'the process of the client was still starting' }
-/** The next process starts after this long at the latest, because some programs never become idle. */
+/** A process counts as starting while it is busy. Some programs are always busy, so none may hold up the next one for longer than this. */
 const LONGEST_TURN_MS = 1_000
 
-/** All pools share the machine, so they share the turns too. */
+/** The process that was started last. All pools wait for it, because they share the machine's processors. */
 let turn: { readonly client: CommandClient; readonly endMs: number } | undefined
 
 export class ClientPool {

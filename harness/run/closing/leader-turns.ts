@@ -179,7 +179,7 @@ export class LeaderTurns {
     return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
   }
 
-  /** The cut parts only the voters. If other nodes choose the leader, as sentinels do, they still reach it and are right to keep it. */
+  /** A turn cuts only the links between replicas. Other nodes that choose the leader, such as sentinels, still reach it and are right to keep it. */
   *#mayKeepLeaderOutside(side: readonly string[]): Stages<boolean> {
     if (this.#parts.nodes.length === this.#voters.length) return false
     const { leader } = yield* this.#asNemesis(this.#parts.leader())

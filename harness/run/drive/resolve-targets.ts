@@ -56,7 +56,7 @@ export function resolveTargets(
     const isFree = (node: string) => !avoided.includes(node)
     if (hitsFollowers(fault))
       return leader === undefined ? undefined : nodes.filter((node) => node !== leader && isFree(node))
-    // A fault may be unable to hit the leader, as one on the clients' links is if they call only a proxy.
+    // Some faults cannot hit the leader. For example, it has no links to clients if they call only a proxy.
     const isLeaderSpared = leader !== undefined && cluster.includes(leader) && !nodes.includes(leader)
     if (isLeaderSpared && fault.target === 'leader') return undefined
     const target = isLeaderSpared && fault.target === 'follower' ? 'one' : fault.target

@@ -91,7 +91,7 @@ function withLoad(start: Draft, { sizes }: SearchSpace, { pace, plans = [] }: Ra
   return changes.reduce((draft, change) => draft.with(change) ?? draft, start)
 }
 
-/** Every node has the same points, so a larger cluster would only cost more processor time. But a smaller one has no failover and no catching up. */
+/** A sweep takes the smallest cluster that survives the loss of a node. A larger one would cost more processor time, and show nothing new. */
 function sizesOfSweep(sizes: readonly number[]): readonly number[] {
   const smallest = Math.min(...sizes.filter((size) => largestMinority(size) > 0))
   return sizes.includes(smallest) ? [smallest] : sizes

@@ -1,6 +1,6 @@
 /** Says which bug each finding of the benchmark is. A row needs an upstream issue or a control, which docs/findings has. */
 
-/** A row has the releases, the names of the findings, and the bug. A name that many bugs can cause counts only for the build and seed that end the row. */
+/** A row has the releases, the names of the findings, and the bug. If other bugs can cause those findings, it also lists the draws whose logs were read. */
 const TRACED = [
   [/^etcd/, /^(event-before-start|stale-progress)$/, 'etcd#20221'],
   // etcd#17529, #18089 and #19179 all show in this way, so they count as one.

@@ -16,7 +16,7 @@ const WAIT_MS = 1_000
 it.each([1, 3])(
   'when %i clients of a node are replaced together, all their successors are already running',
   async (count) => {
-    // A definition may make the factory anew for each client.
+    // A system's definition may call `commandClient` once for each client, and must still get spare processes.
     const open = (...given) => commandClient([process.execPath, '-e', AGE, String(count)])(...given)
     const opened = () => Array.from({ length: count }, () => open({ host: '127.0.0.1', port: 1 }, process.cwd(), {}))
     const ages = (clients: ReturnType<typeof opened>) =>
