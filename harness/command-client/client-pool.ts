@@ -18,6 +18,8 @@ const LONGEST_TURN_MS = 1_000
 
 /** The process that was started last. All pools wait for it, because they share the machine's processors. */
 let turn: { readonly client: CommandClient; readonly endMs: number } | undefined
+/** The number of clients, in all pools, that wait for a process. No spare may take their turn. */
+let waiting = 0
 
 export class ClientPool {
   /** These processes have had no request. The oldest comes first. */
@@ -41,7 +43,7 @@ export class ClientPool {
         return client !== undefined && (!this.#startsSlowly || !client.isStarting)
       }
       // A client that need not wait is released before `open` returns.
-      if (!isFree()) await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, isFree)
+      if (!isFree()) await waitUntil(isFree)
       if (isClosed) return
       isHeld = false
       if (wantsSpares) this.#addSpares(start)
@@ -67,7 +69,7 @@ export class ClientPool {
   }
 
   #addSpares(start: () => CommandClient): void {
-    while (this.#spares.length < this.#open) {
+    while (this.#spares.length < this.#open && waiting === 0) {
       const spare = this.#startInTurn(start)
       if (spare === undefined) return
       this.#spares.push(spare)
@@ -80,5 +82,14 @@ export class ClientPool {
     if (turn?.client.isStarting && performance.now() < turn.endMs) return undefined
     turn = { client: start(), endMs: performance.now() + LONGEST_TURN_MS }
     return turn.client
+  }
+}
+
+async function waitUntil(isFree: () => boolean): Promise<void> {
+  waiting += 1
+  try {
+    await until({ withinMs: Infinity, everyMs: LOOK_AGAIN_MS }, isFree)
+  } finally {
+    waiting -= 1
   }
 }

@@ -13,9 +13,13 @@ it('leaves no unhandled rejection if a spare process cannot be started', async (
   expect(() => pool.open(start)).toThrow('ENOMEM')
 })
 
-it('starts one process at a time, in all pools, once a process was too slow to start', async () => {
+it('starts one process at a time, in all pools, and spares last, once a process was too slow to start', async () => {
   const started = []
-  const start = () => started[started.push({ isStarting: true, invoke: async () => ({ type: 'ok' }), close() {} }) - 1]
+  const start = () => {
+    const value = started.length + 1
+    started.push({ isStarting: true, invoke: async () => ({ type: 'ok', value }), close() {} })
+    return started.at(-1)
+  }
   const pools = [new ClientPool(), new ClientPool()]
   for (const pool of pools) await pool.open(start).close()
   started.length = 0
@@ -28,6 +32,6 @@ it('starts one process at a time, in all pools, once a process was too slow to s
     expect(starting).toEqual([])
     expect(started.length).toBeGreaterThanOrEqual(4)
   }, 10_000)
-  expect(await answers).toEqual(Array(4).fill({ type: 'ok' }))
+  expect(await answers).toEqual([0, 1, 2, 3].map(() => ({ type: 'ok', value: expect.toBeOneOf([1, 2, 3, 4]) })))
   await Promise.all(clients.map((client) => client.close()))
 })
