@@ -58,8 +58,13 @@ export function* likelyLeader(store: Store): Step<string> {
   for (let guesses = 0; guesses < GUESSES; guesses++) {
     // Write through every node, because the leader is inferred from traffic, and a node that got all writes would look like it.
     yield* writeToEach(store)
-    const { leader } = yield* steps.knownLeader()
+    const { leader, isInferred } = yield* steps.knownLeader()
     if (leader !== undefined && store.members.includes(leader)) return leader
+    if (leader !== undefined && isInferred !== true)
+      throw new NotReached(
+        `no client calls the leader ${leader}, and a form steers only the nodes that clients call. Test this store with \`ordeal run\``,
+        { triesMax: 1, isHopeless: true },
+      )
     yield* steps.sleep(GUESS_PAUSE_MS)
   }
   return yield* onlyWriter(store)

@@ -144,6 +144,11 @@ describe('the forms from outside', () => {
     expect(record.isHopeless === true).toBe('leader' in more)
   })
 
+  it('say so if the store names a leader that no client calls', () => {
+    const record = attempt(`${ROLLED_BACK}:leader-alone`, { disguise: () => ({ leader: () => 'primary' }) })
+    expect(record).toMatchObject({ isHopeless: true, stopped: expect.stringContaining('calls the leader primary') })
+  })
+
   it('find the leader by its files more than once', () => {
     const found = []
     function* script(context) {
