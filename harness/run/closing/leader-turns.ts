@@ -174,16 +174,8 @@ export class LeaderTurns {
     }
     this.#down = yield* this.#asNemesis(crashedAmong(side))
     if (this.#down !== undefined) return `${this.#down} was down`
-    if (this.doubt === undefined && !(yield* this.#mayKeepLeaderOutside(side)))
-      yield* this.#awaitAnyCommit(side, untilNs - withinNs)
+    if (this.doubt === undefined) yield* this.#awaitAnyCommit(side, untilNs - withinNs)
     return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
-  }
-
-  /** A turn cuts only the links between replicas. Other nodes that choose the leader, such as sentinels, still reach it and are right to keep it. */
-  *#mayKeepLeaderOutside(side: readonly string[]): Stages<boolean> {
-    if (this.#parts.nodes.length === this.#voters.length) return false
-    const { leader } = yield* this.#asNemesis(this.#parts.leader())
-    return leader !== undefined && !side.includes(leader)
   }
 
   /**
@@ -255,7 +247,9 @@ export class LeaderTurns {
   /** Returns true if the cut is confirmed. It begins before the last one ends, or the nodes that must lack a write could still get it. */
   *#cutOff(side: readonly string[]): Task<boolean> {
     const fault = FIRST_CUT + this.#cuts++
-    const grudge = separate([side, this.#voters.filter((voter) => !side.includes(voter))])
+    const minority = this.#voters.filter((voter) => !side.includes(voter))
+    // All other nodes stay with the majority. Sentinels that still reached a cut-off leader would be right to keep it.
+    const grudge = separate([this.#parts.nodes.filter((node) => !minority.includes(node)), minority])
     yield { ask: 'perform', step: { port: 'links', do: 'drop', fault, grudge } }
     yield* this.#heal()
     this.#cut = { fault, side }

@@ -10,6 +10,7 @@ import { LeaderTurns } from '../../../../harness/run/closing/leader-turns.ts'
 import { portsNeeded } from '../../../../harness/run/ports-needed.ts'
 import { readRunHistory } from '../../../../harness/run/store/reader.ts'
 import { workloadNamed } from '../../../../harness/workloads/index.ts'
+import { separate } from '../../../../nemesis/families/grudge.ts'
 import { faultFamily } from '../../../../nemesis/index.ts'
 import { diagnosisOf } from '../../../../reports/diagnosis/diagnosis.ts'
 import { chartData } from '../../../../reports/html/charts/chart-data.ts'
@@ -314,12 +315,9 @@ it('calls no side a connected majority if one of its servers is down, and then e
   expect(turns.notChecked).toEqual(Array(3).fill(expect.stringContaining('because n1 was down')))
 })
 
-it.each([
-  [['n1', 'n2', 'n3'], 'standstill'],
-  [['n1', 'n2', 'n3', 'sentinel'], undefined],
-])('in a cluster of %j, a majority that does not replace a cut-off leader is the finding %s', (nodes, code) => {
+it('cuts a leader off from its sentinel too, so that a majority which does not replace it stands still', () => {
   const parts = {
-    nodes,
+    nodes: ['n1', 'n2', 'n3', 'sentinel'],
     votersWith: () => ['n1', 'n2', 'n3'],
     workersAt: (node) => (node === 'n3' ? [0] : []),
     *leader() {
@@ -338,9 +336,12 @@ it.each([
   }
   const turns = new LeaderTurns(parts, writes)
   const stages = turns.run(undefined)
+  let grudge = {}
   while (!stages.next(nowNs).done)
-    for (let asked = turns.task.next(); !asked.done; )
+    for (let asked = turns.task.next(); !asked.done; ) {
+      grudge = asked.value.step?.grudge ?? grudge
       asked = turns.task.next({ leader: 'n1', measurement: { holds: true } })
-  expect(turns.doubt?.code).toBe(code)
-  expect(turns.notChecked.at(-1)).toContain('no write succeeded')
+    }
+  expect(grudge).toEqual(separate([['n2', 'n3', 'sentinel'], ['n1']]))
+  expect(turns.doubt.code).toBe('standstill')
 })
