@@ -71,10 +71,10 @@ export class ExplorationGuide implements Guide {
     const owesFollowUp = this.#pending().length > 0 && this.#unusedMs(budgetMs) >= FOLLOW_UP_MS.least
     const keptMs = owesFollowUp && leftMs >= FOLLOW_UP_MS.least + CLOSING_MS ? FOLLOW_UP_MS.least + CLOSING_MS : 0
     if (neededMs > leftMs - keptMs || !this.#parts.isPossible(seed)) return 'impossible'
+    if (test.form !== undefined && this.#areFormsFutile()) return 'impossible'
     const isAvoided =
-      test.form === undefined
-        ? Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
-        : this.#areFormsFutile()
+      test.form === undefined &&
+      Random.stream(seed, 'steering').fraction() < Math.min(AVOIDED_MAX, this.#chanceOfRepeat(test))
     return isAvoided || test.timeMs > DRAW_SHARE * budgetMs || this.#parts.lacksMemory?.(seed) ? 'poor' : 'good'
   }
 

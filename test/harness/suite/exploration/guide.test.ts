@@ -155,7 +155,7 @@ describe('the seeds of an exploration', () => {
     const form = { ...TEST, form: 'survives:first-read' }
     const guide = new ExplorationGuide({ scope: SCOPE, testOf: () => form, isPossible: () => true })
     for (const seed of [0, 1]) guide.note({ cell: 0, seed, error: 'the client cannot write' })
-    expect(guide.rate(9, 30 * MINUTE, 60 * MINUTE)).toBe('poor')
+    expect(guide.rate(9, 30 * MINUTE, 60 * MINUTE)).toBe('impossible')
   })
 
   it('stop taking forms once the first two have reached nothing', () => {
@@ -169,7 +169,7 @@ describe('the seeds of an exploration', () => {
     expect([ratingAfter(missed), ratingAfter(missed, {}), ratingAfter(missed, missed)]).toEqual([
       'good',
       'good',
-      'poor',
+      'impossible',
     ])
   })
 
