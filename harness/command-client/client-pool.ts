@@ -18,7 +18,7 @@ const LONGEST_TURN_MS = 1_000
 
 /** The process that was started last. All pools wait for it, because they share the machine's processors. */
 let turn: { readonly client: CommandClient; readonly endMs: number } | undefined
-/** The number of clients, in all pools, that wait for a process. No spare may take their turn. */
+/** The number of clients, in all pools, that wait for their process to start. No spare may take their turn. */
 let waiting = 0
 
 export class ClientPool {
@@ -28,18 +28,16 @@ export class ClientPool {
   #startsSlowly = false
 
   open(start: () => CommandClient): AsyncClient {
-    // Discard spare processes that have exited, as some do if they find no server at their start.
-    this.#spares = this.#spares.filter(({ hasEnded }) => !hasEnded)
     // The final reads need new connections, but a spare may have connected long ago. So close the spares, and start no more, since the run is ending.
     const wantsSpares = !isRenewal()
     const retired = Promise.all((wantsSpares ? [] : this.#spares.splice(0)).map((spare) => spare.close()))
-    let client = this.#spares.shift() ?? this.#startInTurn(start)
+    let client = this.#takeSpare() ?? this.#startInTurn(start)
     let [isHeld, isClosed] = [true, false]
     this.#open += 1
     const released = (async () => {
       const isFree = (): boolean => {
         if (isClosed) return true
-        client ??= this.#startInTurn(start)
+        client ??= this.#takeSpare() ?? this.#startInTurn(start)
         return client !== undefined && (!this.#startsSlowly || !client.isStarting)
       }
       // A client that need not wait is released before `open` returns.
@@ -66,6 +64,12 @@ export class ClientPool {
         if (this.#open === 0) await Promise.all(this.#spares.splice(0).map((spare) => spare.close()))
       },
     }
+  }
+
+  #takeSpare(): CommandClient | undefined {
+    // Discard spare processes that have exited, as some do if they find no server at their start.
+    this.#spares = this.#spares.filter(({ hasEnded }) => !hasEnded)
+    return this.#spares.shift()
   }
 
   #addSpares(start: () => CommandClient): void {
