@@ -117,7 +117,7 @@ function whyNotAfter(
   if (!isFromOutside(next) || next.spec.system !== ended.plan.system) return undefined
   const ofSystem = earlier.filter(({ plan }) => plan.system === ended.plan.system)
   if (ended.shown?.record.isHopeless === true && ofSystem.every(({ results }) => countsOf(results).reached === 0))
-    return `needs a leader, and ${formName(ended.plan)} found none`
+    return `needs a leader that it can steer, and ${formName(ended.plan)} found none`
   // A simulated stall costs next to no time, so those forms all run.
   if (next.system.runtime === 'sim' || accepts(next.spec, STALLED)) return undefined
   const stalled = ofSystem.filter(hasStalledInOpening)

@@ -62,7 +62,7 @@ export function* likelyLeader(store: Store): Step<string> {
     if (leader !== undefined && store.members.includes(leader)) return leader
     if (leader !== undefined && isInferred !== true)
       throw new NotReached(
-        `no client calls the leader ${leader}, and a form steers only the nodes that clients call. Test this store with \`ordeal run\``,
+        `the leader ${leader} is not among the nodes at which clients are opened, and a form steers only those. Test this store with \`ordeal run\``,
         { triesMax: 1, isHopeless: true },
       )
     yield* steps.sleep(GUESS_PAUSE_MS)

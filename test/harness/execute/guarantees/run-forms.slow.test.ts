@@ -33,7 +33,9 @@ it('leaves out only the forms from outside after one of them has found no leader
   const options = { repeat: 1, out: temporaryFolder(), onLeftOut: (form) => leftOut.push(form) }
   const results = await Array.fromAsync(runForms(plans, options, {}))
   expect(results.map(({ attempts }) => attempts.plan.form)).toEqual(['holders-crash', 'small'])
-  expect(leftOut).toEqual([{ system: 'raft-kv', name: SECOND, reason: `needs a leader, and ${FIRST} found none` }])
+  expect(leftOut).toEqual([
+    { system: 'raft-kv', name: SECOND, reason: `needs a leader that it can steer, and ${FIRST} found none` },
+  ])
   // A form that was reached has shown that the store has a leader.
   const [reached] = prepareAttempts(['committed-write-survives:forgotten-term'], { system: 'raft-kv' }, 1)
   expect(await Array.fromAsync(runForms([reached, ...plans], options, {}))).toHaveLength(4)

@@ -144,9 +144,9 @@ describe('the forms from outside', () => {
     expect(record.isHopeless === true).toBe('leader' in more)
   })
 
-  it('say so if the store names a leader that no client calls', () => {
+  it('say so if the store names a leader at which no client is opened', () => {
     const record = attempt(`${ROLLED_BACK}:leader-alone`, { disguise: () => ({ leader: () => 'primary' }) })
-    expect(record).toMatchObject({ isHopeless: true, stopped: expect.stringContaining('calls the leader primary') })
+    expect(record).toMatchObject({ isHopeless: true, stopped: expect.stringContaining('leader primary is not among') })
   })
 
   it('find the leader by its files more than once', () => {
