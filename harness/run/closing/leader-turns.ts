@@ -28,6 +28,8 @@ import { type Stages, single } from './stages.ts'
 
 /** No run has as many faults, so the numbers of the cuts meet none of theirs. */
 const FIRST_CUT = 1_000_000
+/** A leader's name may be out of date for a moment. A rival on the majority's side that is named for this long will stay. */
+const RIVAL_STAYS_NS = 5_000_000_000
 const PAUSE_NS = { afterWrite: 50_000_000, afterReads: 1_000_000_000 }
 
 export type TurnParts = {
@@ -161,14 +163,16 @@ export class LeaderTurns {
     const callers = losers.length > 0 ? side.slice(0, 1) : side
     const workers = [...new Set(callers.flatMap((node) => this.#parts.workersAt(node)))]
     const untilNs = (yield sleep(0)) + withinNs
+    let rivalSinceNs: number | undefined
     for (let tries = 0; ; tries++) {
+      const worker = workers[tries % workers.length] as number
       // Each try has its own key, because a lock that an earlier try has taken would be refused without a commit.
-      const key = this.#writes.unusedKey()
-      const { isServed, nowNs } = yield* this.#writes.send(key, workers[tries % workers.length] as number)
-      const named = isServed && losers.length > 0 ? yield* this.#asNemesis(this.#parts.leader()) : undefined
-      const rival = losers.find((loser) => loser === named?.leader && !named.isGuessed)
+      const { isServed, nowNs } = yield* this.#writes.send(this.#writes.unusedKey(), worker)
+      const rival = isServed && losers.length > 0 ? yield* this.#rivalOf(callers, losers, worker) : undefined
       if (isServed && rival === undefined) return undefined
-      if (nowNs >= untilNs && rival !== undefined) return `${rival} became the leader in its place`
+      rivalSinceNs = losers.some((loser) => loser === rival) ? (rivalSinceNs ?? nowNs) : undefined
+      const hasRivalStayed = nowNs >= Math.min(untilNs, (rivalSinceNs ?? Infinity) + RIVAL_STAYS_NS)
+      if (rival !== undefined && hasRivalStayed) return `${rival} was named as the leader in its place`
       if (nowNs >= untilNs) break
       yield sleep(PAUSE_NS.afterWrite)
     }
@@ -176,6 +180,13 @@ export class LeaderTurns {
     if (this.#down !== undefined) return `${this.#down} was down`
     if (this.doubt === undefined) yield* this.#awaitAnyCommit(side, untilNs - withinNs)
     return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
+  }
+
+  /** Returns the leader if it may have served the worker in place of the `wanted` node. Clients are not cut off, so they may follow a leader in the minority. */
+  *#rivalOf(wanted: readonly string[], losers: readonly string[], worker: number): Stages<string | undefined> {
+    const { leader, isGuessed } = yield* this.#asNemesis(this.#parts.leader())
+    if (leader === undefined || isGuessed || wanted.includes(leader)) return undefined
+    return losers.includes(leader) || this.#parts.workersAt(leader).includes(worker) ? leader : undefined
   }
 
   /**
@@ -205,7 +216,7 @@ export class LeaderTurns {
 
   /** Repeats the final reads through this node. `waited` says how long that took, as in 'a wait of 3 s'. */
   *#readAsLeader(node: string, finalReads: () => Generator): Stages<TurnReads & { readonly waited: string }> {
-    const [reader] = this.#parts.workersAt(node)
+    const readers = this.#parts.workersAt(node)
     const reads: TurnReads = { isLate: new Map(), errors: new Map() }
     const waits = () => this.#unreturned(reads) !== undefined || reads.isLate.values().some(Boolean)
     const timeNs = yield mark({ phase: 'final', leader: node })
@@ -213,8 +224,11 @@ export class LeaderTurns {
     // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
     const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
     this.#reads = reads
-    do yield onWorkers((worker) => worker === reader, finalReads().update(healed))
-    while (waits() && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
+    for (let round = 0; ; round++) {
+      // The readers take turns, because a gateway may call only a replica that is cut off.
+      yield onWorkers((worker) => worker === readers[round % readers.length], finalReads().update(healed))
+      if (!waits() || (yield sleep(PAUSE_NS.afterReads)) >= untilNs) break
+    }
     this.#reads = undefined
     return { ...reads, waited: `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s` }
   }

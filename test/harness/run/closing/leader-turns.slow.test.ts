@@ -280,6 +280,7 @@ it('no turn counts if the measurement does not confirm its cut', () => {
       yield { ask: 'leader' }
       return { leader: 'n1' }
     },
+    nodes: ['n1', 'n2', 'n3'],
     votersWith: () => ['n1', 'n2', 'n3'],
     workersAt: () => [0],
     recoveryNs: 1e9,
@@ -291,6 +292,7 @@ it('no turn counts if the measurement does not confirm its cut', () => {
 
 it('calls no side a connected majority if one of its servers is down, and then ends the turns', () => {
   const parts = {
+    nodes: ['n1', 'n2', 'n3'],
     votersWith: () => ['n1', 'n2', 'n3'],
     workersAt: () => [0],
     *leader() {
@@ -315,33 +317,69 @@ it('calls no side a connected majority if one of its servers is down, and then e
   expect(turns.notChecked).toEqual(Array(3).fill(expect.stringContaining('because n1 was down')))
 })
 
-it('cuts a leader off from its sentinel too, so that a majority which does not replace it stands still', () => {
-  const parts = {
-    nodes: ['n1', 'n2', 'n3', 'sentinel'],
-    votersWith: () => ['n1', 'n2', 'n3'],
-    workersAt: (node) => (node === 'n3' ? [0] : []),
-    *leader() {
-      return yield { ask: 'leader' }
-    },
-    recoveryNs: 1e9,
-  }
-  let nowNs = 0
-  const writes = {
-    unusedKey: () => 'k',
-    *send() {
-      // Only the first write succeeds, while the leader is still on the side of the majority.
-      nowNs += 1e9
-      return { isServed: nowNs === 1e9, nowNs: yield }
-    },
-  }
-  const turns = new LeaderTurns(parts, writes)
-  const stages = turns.run(undefined)
-  let grudge = {}
-  while (!stages.next(nowNs).done)
-    for (let asked = turns.task.next(); !asked.done; ) {
-      grudge = asked.value.step?.grudge ?? grudge
-      asked = turns.task.next({ leader: 'n1', measurement: { holds: true } })
+describe('the turn of n3, in a cluster whose clients go through a sentinel or a gateway', () => {
+  /** Each request takes a second. `leaderAt` names the leader, and `read` answers the final reads of a worker. */
+  function takeTurn({ isServed = () => true, leaderAt = () => 'n1', read = () => 'ok' }) {
+    let [seconds, grudge] = [0, {}]
+    const parts = {
+      nodes: ['n1', 'n2', 'n3', 'sentinel'],
+      votersWith: () => ['n1', 'n2', 'n3'],
+      // Only n3 gets a turn, but its workers then reach every node.
+      workersAt: (node) => (node === 'n3' || turns.node !== undefined ? [0, 1] : []),
+      *leader() {
+        return yield { ask: 'leader' }
+      },
+      mayBeLate: () => false,
+      isAcknowledged: () => true,
+      recoveryNs: 60e9,
     }
-  expect(grudge).toEqual(separate([['n2', 'n3', 'sentinel'], ['n1']]))
-  expect(turns.doubt.code).toBe('standstill')
+    const writes = {
+      unusedKey: () => 'k',
+      *send() {
+        seconds += 1
+        return { isServed: isServed(seconds), nowNs: yield }
+      },
+    }
+    const turns = new LeaderTurns(parts, writes)
+    const reads = {
+      update: () => reads,
+      next({ free: [worker] }) {
+        seconds += 1
+        turns.note({ type: read(worker), f: 'read', key: 'k', value: 1 })
+        return { type: 'done' }
+      },
+    }
+    const stages = turns.run(() => reads)
+    for (let stage = stages.next(); !stage.done; stage = stages.next(seconds * 1e9)) {
+      stage.value?.next({ timeNs: 0, free: [0, 1], workers: [0, 1] })
+      for (let asked = turns.task.next(); !asked.done; ) {
+        grudge = asked.value.step?.grudge ?? grudge
+        asked = turns.task.next({ leader: leaderAt(seconds), measurement: { holds: true } })
+      }
+    }
+    return { turns, grudge, seconds }
+  }
+
+  it('cuts the leader off from the sentinel too, so that a majority which does not replace it stands still', () => {
+    const { turns, grudge } = takeTurn({ isServed: (seconds) => seconds === 1 })
+    expect(grudge).toEqual(separate([['n2', 'n3', 'sentinel'], ['n1']]))
+    expect(turns.doubt.code).toBe('standstill')
+  })
+
+  it.each([
+    ['n1', 31],
+    ['n2', 7],
+  ])('reads no state of n3 while %s is named and serves the clients, and gives up after %i s', (rival, after) => {
+    const { turns, seconds } = takeTurn({ leaderAt: (seconds) => (seconds === 0 ? 'n1' : rival) })
+    expect(turns.notChecked.at(-1)).toContain(`n3's own replica, because ${rival} was named as the leader`)
+    expect(seconds).toBe(after)
+  })
+
+  it('reads through the next gateway if the first one calls only the replica that is cut off', () => {
+    const { turns } = takeTurn({
+      leaderAt: (seconds) => (seconds === 0 ? 'n1' : 'n3'),
+      read: (worker) => (worker === 0 ? 'fail' : 'ok'),
+    })
+    expect([turns.doubt, turns.notChecked.join()]).toEqual([undefined, expect.not.stringContaining('n3')])
+  })
 })
