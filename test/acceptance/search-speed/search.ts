@@ -11,7 +11,7 @@ const RELEASE = '184e1c73'
 /** Short searches from other seeds are for tuning. Give ACCEPTANCE_RESULTS too, so that they replace no published figure. */
 const MINUTES = Number(process.env.SEARCH_MINUTES ?? 20)
 /** This seed begins a cycle of draws in both builds. */
-const FIRST_SEED = process.env.SEARCH_SEED ?? '2222000'
+const FIRST_SEED = process.env.SEARCH_SEED ?? '3333000'
 const TICKS_A_SECOND = 100
 
 /** The release counts confirmed faults, but does not store their number. One more field changes nothing else. */
