@@ -70,13 +70,12 @@ export const erlang: CrashReader = {
       return frames.length === 0 ? undefined : { error, frames, from: 0, to, form: 'start' }
     }
     const isFull = FULL.test(first)
-    const reason = isFull
-      ? /(?:(?:exception|,) (?:error|exit|throw)|with reason): (.*)/.exec(text)?.[1]
-      : withoutClass(text)
+    const [, thrown, ofFull] = /(?:(?:exception|,) (error|exit|throw)|with reason): (.*)/.exec(text) ?? []
+    const reason = isFull ? ofFull : withoutClass(text)
     if (reason === undefined) return { error: 'an unknown error', frames: [], from: 0, to }
     const process = (/registered_name: ([^\s,[]+)/.exec(text) ?? /initial call: ([^\s:,]+)/.exec(text))?.[1]
     const form = isFull ? { form: 'full' as const } : SUMMARY.test(first) && { form: 'summary' as const }
-    return { ...readReason(reason), process, from: 0, to, ...form }
+    return { ...readReason(reason, isFull && thrown === 'exit'), process, from: 0, to, ...form }
   },
 }
 
@@ -103,7 +102,7 @@ function textOf(lines: Lines): { readonly text: string; readonly to: number } {
   return { text, to: parts.length - 1 }
 }
 
-function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reason' | 'isHandled'> {
+function readReason(text: string, isExit = false): Omit<CrashReport, 'from' | 'to'> {
   const [sentence = '', named] = Object.entries(SENTENCES).find(([each]) => text.startsWith(each)) ?? []
   const term = parseTerm(text.slice(sentence.length).replace(/^:/, ''))
   // A process that dies of another one's error has that error and its stack inside its own reason.
@@ -121,6 +120,7 @@ function readReason(text: string): Pick<CrashReport, 'error' | 'frames' | 'reaso
     frames: (origin?.frames ?? [...apart, ...printed]).map(plainFunction),
     reason,
     isHandled: ORDERLY.test(error) && expectedKind(reason ?? '') !== 'io',
+    givesUp: isExit && !FAILED_MATCHES.test(error) && !/\d/.test(text.split(' in function ')[0] ?? ''),
   }
 }
 
@@ -132,7 +132,9 @@ function telling(all: readonly string[]): readonly string[] {
     NO_SUCH_FUNCTION.test(atom) ? 'undef' : atom,
   )
   const start = atoms.findIndex((atom) => !WRAPPERS.test(atom))
-  const [error = '', value = ''] = atoms.slice(start)
+  // A callback may return the failed match that it has caught.
+  const [error = '', ...values] = atoms.slice(start)
+  const value = values.find((atom) => !FAILED_MATCHES.test(atom)) ?? ''
   // Only a value that is itself an error, such as {error,eio}, says why a match failed.
   const length = FAILED_MATCHES.test(error) && !WRAPPERS.test(value) ? 2 : TELLING_ATOMS
   return atoms.slice(start, start + length).filter((atom) => !WRAPPERS.test(atom))

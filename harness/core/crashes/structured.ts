@@ -67,6 +67,7 @@ export const fatalLine: CrashReader = {
       error: fixedWords(message.replace(/^[\s:\]|-]+/, '').replace(/\t\{.*/, '')),
       frames: calls.length > 0 ? goFrames(calls) : caller === undefined ? [] : [fileName(caller)],
       reason: /^Check failed|runtime error: /.test(cause ?? message) ? undefined : (cause ?? message),
+      givesUp: !/\d/.test(message),
       from: 0,
       to: 0,
     }

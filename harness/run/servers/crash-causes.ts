@@ -7,7 +7,7 @@ import type { AwayPeriod } from './absences.ts'
 import { type Life, LONG_AGO_NS } from './causes.ts'
 
 /** A lost peer also explains a shutdown, since a server stops the parts that served that peer. Damage explains any crash. */
-type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit'
+type Cause = 'lost-peer' | 'io' | 'killed' | 'damage' | 'exit' | 'end-of-life'
 
 /** A cause without nodes acts on all. Its times are ns of the history until `settle` turns them into ms of the wall clock. */
 type Span = { readonly cause: Cause; readonly nodes?: readonly string[]; readonly from: number; to: number }
@@ -74,6 +74,7 @@ export class CrashCauses {
       if (failsFiles) this.#add({ cause: 'io', nodes, from, to })
     }
     for (const { node, cause, exitNs } of exits) {
+      this.#add({ cause: 'end-of-life', nodes: [node], from: exitNs, to: exitNs })
       if (cause === 'partition' || cause === 'clock')
         this.#add({ cause: 'exit', nodes: [node], from: exitNs - PROMPTLY_NS, to: exitNs + STAMP_DELAY_NS })
     }
@@ -108,6 +109,14 @@ export class CrashCauses {
   isNear(cause: 'damage' | 'exit', node: string, stamp: string): boolean {
     const times = timesOf(stamp)
     return times !== undefined && this.#has(cause, node, ...times)
+  }
+
+  /** Returns true if the same server process wrote both lines, and the later one promptly. */
+  followsPromptly(node: string, earlier: string, later: string): boolean {
+    const gapMs = Date.parse(later.trim()) - Date.parse(earlier.trim())
+    const [fromMs = Number.NaN] = timesOf(earlier) ?? []
+    const isPrompt = gapMs >= 0 && gapMs <= PROMPTLY_NS / 1e6
+    return isPrompt && !this.#has('end-of-life', node, fromMs, fromMs + gapMs - STAMP_DELAY_NS / 1e6)
   }
 
   /** A server reads a wiped or restored folder when it starts and rejoins. So that explains errors for as long as it explains an exit (causes.ts). */

@@ -95,13 +95,17 @@ export class CrashWatch {
         add({ error, frames: [], first: firstOf(line, [line.text], reading), isOfPattern: true })
       }
     }
+    let stampOfFileError = ''
     for (const report of readReports(this.#newLines(log, reading.node, matchRules))) {
       const { error, frames, process, first, lines } = report
       const isOfObservation = observed?.(process, frames) === true
       const sighted = { error, frames, first: firstOf(first, lines, reading) }
+      const excuse = this.#excuseOf(report, reading.node)
+      if (excuse === 'io') stampOfFileError = first.stamp
+      const isSequel = this.#givesUpAfter(stampOfFileError, report, reading.node)
       add(
         { ...sighted, ...(process && { process }), ...(isOfObservation && { isOfObservation }) },
-        this.#excuseOf(report, reading.node),
+        excuse ?? (isSequel ? 'io' : undefined),
       )
     }
   }
@@ -116,6 +120,11 @@ export class CrashWatch {
       yield line
     }
     this.#linesRead.set(node, last)
+  }
+
+  /** One part of a server meets an error of the disk, and others then give up without naming it. A programming error counts even then. */
+  #givesUpAfter(stampOfFileError: string, { givesUp, reason, first }: FoundReport, node: string): boolean {
+    return givesUp === true && reason !== undefined && this.causes.followsPromptly(node, stampOfFileError, first.stamp)
   }
 
   #excuseOf({ reason, isHandled, first }: FoundReport, node: string): ExpectedKind | undefined {

@@ -70,6 +70,28 @@ describe('a crash in the logs', () => {
     expect([crashes.found.length, crashes.expected?.['beyond-promises'] ?? 0]).toEqual([count, 1 - count])
   })
 
+  const exit = (reason) =>
+    `  crasher:\n    exception exit: ${reason}\n      in function  log:flush/1 (log.erl, line 7)\n`
+  it.each([
+    ['an exit', exit('write_failure'), 7, [], 0],
+    ['a fatal line', ' ** FATAL ** Cannot create table\n', 7, [], 0],
+    ['a late exit', exit('write_failure'), 11, [], 1],
+    ['an exit of the next server process', exit('write_failure'), 7, [{ node: 'n1', exitNs: 6e9 }], 1],
+    ['an exit that names a missing index', exit('{missing_key,543}'), 7, [], 1],
+    ['a bad return value', exit('{bad_return_value,ok}'), 7, [], 1],
+    ['an error of the program', WAL, 7, [], 1],
+  ])('after an error of a failing disk counts unless the server only gives up: %s', (_, text, second, ends, count) => {
+    const n1 = stamped(`${sample('expected-rabbitmq-disk-error')}serving\n`, 5) + stamped(text, second)
+    const failing = [{ nodes: ['n1'], fromNs: 0, toNs: Infinity, failsFiles: true }]
+    const watch = new CrashWatch({ scenario: {} }, ['n1'])
+    expect(watch.read(saveLogs({ n1 }), ZERO_AT, undefined, ends, failing).crashes.found).toHaveLength(count)
+  })
+
+  it("is none if RabbitMQ's worker for dead letters stops for lack of a leader", () => {
+    const n1 = exit('{error,ra_command_failed}') + WAL
+    expect(readLogs({ n1 }, { system: systemNamed('rabbitmq') }).crashes.found).toMatchObject([{ name: NAME }])
+  })
+
   it('may hide in a log that a node lacks, so the run does not pass if the user has asked for that log', () => {
     const doubtsUnder = (scenario) => new CrashWatch({ scenario }, ['n1']).read(saveLogs({}), ZERO_AT).doubts
     expect([doubtsUnder({}), doubtsUnder({ failsOnCrash: true })]).toMatchObject([[], [{ code: 'missing-evidence' }]])
