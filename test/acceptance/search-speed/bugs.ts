@@ -9,39 +9,43 @@ const TRACED = [
   [/^etcd-3.5.12/, /^crash-.*nil-pointer-dereference-in-bbolt-tx-bucket/, 'etcd#18810'],
   [/^etcd/, /^crash-nil-pointer-dereference-in-bbolt-cursor-seek/, 'etcd#17223'],
   [/^rabbitmq/, /^crash-bad-return-from-state-function/, 'ra#649'],
-  [/^rabbitmq/, /^crash-(badmatch-in-ra-log-meta-init|mnesia-tm-crashed)/, 'rabbitmq-power.md: meta.dets'],
-  [/^rabbitmq/, /^crash-segment-writer-segment-write/, 'rabbitmq-power.md: a torn header'],
+  [/^rabbitmq/, /^crash-badmatch-(in-ra-log-meta-init|e7fdd1)/, 'rabbitmq-power.md: meta.dets'],
   [/^rabbitmq/, /^crash-cannot-extend-in-ra-range-extend/, 'rabbitmq-wal.md'],
   [/^rabbitmq/, /^crash-function-clause-in-thoas-encode-value/, 'rabbitmq-management.md: the status of a queue'],
   [/^rabbitmq/, /^crash-function-clause-in-proplists-get-keys/, 'rabbitmq-management.md: the list of nodes'],
   [/^rabbitmq-4.0.5/, /^crash-case-clause-in-rabbit-quorum-queue-status/, 'rabbitmq-server#15003'],
-  [/^rabbitmq/, /^replica-behind$/, 'ra#649', 'release 2222000', 'release 2222001'],
-  [/^rabbitmq/, /^crash-missing-key-in-ra-log-segment-fold/, 'ra#581'],
-  [/^rabbitmq-4.2.5/, /^replica-behind$/, 'rabbitmq-young-queue.md', 'now 2222001'],
-  [/^kafka/, /^(lost-write|poll-skip)$/, 'KAFKA-10207', 'now 2222001'],
+  [/^rabbitmq/, /^replica-behind$/, 'ra#649', 'release 2222000', 'release 2222001', 'now 3333008'],
+  [/^rabbitmq/, /^crash-missing-key-in-ra-log-segment/, 'ra#581'],
+  [/^rabbitmq-4.2.5/, /^replica-behind$/, 'rabbitmq-young-queue.md', 'now 3333007'],
+  [/^rabbitmq-4.0.5/, /^degraded$/, 'rabbitmq-young-queue.md', 'now 3333006'],
+  [/^rabbitmq-4.0.5/, /^crash-badmatch-in-osiris-replica-reader-setopts/, 'osiris#228'],
+  [/^rabbitmq-4.0.5/, /^crash-function-clause-in-rabbit-quorum-queue-handle-tick/, 'rabbitmq-server#12950'],
+  // The nodes logged running_partitioned_network, and both sides went on serving under pause_minority.
+  [/^rabbitmq-4.0.5/, /^(lost-object|deleted-object-returned)$/, 'rabbitmq-server#17319', 'now 3333008'],
   [/^kafka/, /^deleted-key-returned$/, 'kafka-compaction.md'],
   [/^ratis/, /^crash-eofexception-in-store-load/, 'ratis-snapshot.md'],
 ]
 
 /** These findings are true, but have neither an issue nor a control, so they do not count. */
 const UNCONFIRMED = [
-  [/^etcd/, /^wrong-previous-value$/, 'etcd-previous-values.md', 'now 2222015'],
+  [/^etcd/, /^wrong-previous-value$/, 'etcd-previous-values.md', 'now 3333001'],
   [/^rabbitmq-4.0.5/, /^crash-noproc-in-gen-server2-terminate/, 'a closing channel flushes a writer that has ended'],
-  [
-    /^rabbitmq-4.0.5/,
-    /^degraded$/,
-    "rabbitmq-4.3.md: a deleted queue's record stays",
-    'now 2222001',
-    'release 2222001',
-  ],
-  [/^ratis/, /^stale-read$/, 'a deposed leader of Ratis answers reads', 'now 2222005'],
-  [/^ratis/, /^nonlinearizable$/, 'a deposed leader of Ratis answers reads', 'now 2222011', 'release 2222008'],
+  [/^rabbitmq-4.0.5/, /^degraded$/, "rabbitmq-4.3.md: a deleted queue's record stays", 'release 2222001'],
+  [/^rabbitmq-4.0.5/, /^crash-badarg-in-ets-/, 'a process uses a table that a stopping application has deleted'],
+  [/^rabbitmq-4.0.5/, /^lost-object$/, 'Mnesia syncs a new queue on one node only', 'now 3333006'],
+  [/^rabbitmq-4.2.5/, /^crash-assert-in-ra-server-make-rpc-effect/, 'a leader lacks an entry after a full disk'],
+  [/^ratis/, /^stale-read$/, 'a deposed leader of Ratis answers reads', 'now 3333005'],
+  [/^ratis/, /^nonlinearizable$/, 'a deposed leader of Ratis answers reads', 'release 2222008'],
   [
     /^ratis/,
     /^crash-null-pointer-exception-in-log-appender-base/,
     'a follower needs the first entry that purging has left',
   ],
 ]
+
+/** In these crashes, the server only stopped on purpose after an error of its disk or the loss of a leader. */
+const FALSE =
+  /^crash-(bad-return-value-badmatch|segment-writer-segment-write|cannot-create-table|mnesia-not-running|ra-command-failed)/
 
 /** No traced bug needs the rules of POSIX, so it counts under any rules. Any other finding that may need them is ignored. */
 export function bugsAmong(build, subject, findings) {
@@ -51,7 +55,7 @@ export function bugsAmong(build, subject, findings) {
         releases.test(subject) && names.test(name) && (draws.length === 0 || draws.includes(`${build} ${seed}`)),
     )?.[2]
   const byBug = Map.groupBy(findings, (finding) => bugIn(TRACED, finding))
-  const untraced = (byBug.get(undefined) ?? [])
+  const others = (byBug.get(undefined) ?? [])
     .filter(
       ({ isUnspecified, isOfObservation, isAfterStrictLoss }) =>
         !(isUnspecified || isOfObservation || isAfterStrictLoss),
@@ -65,6 +69,9 @@ export function bugsAmong(build, subject, findings) {
       seconds: same[0].seconds,
       by: [...new Set(same.map(({ by }) => by))],
     })),
-    untraced: untraced.map(({ name, seed }) => `${subject}, seed ${seed}: ${name}`),
+    wrong: [...new Set(others.map(({ name }) => name).filter((name) => FALSE.test(name)))],
+    untraced: others
+      .filter(({ name }) => !FALSE.test(name))
+      .map(({ name, seed }) => `${subject}, seed ${seed}: ${name}`),
   }
 }

@@ -35,10 +35,12 @@ function bugsFound() {
     const all = SUBJECTS.map((subject) => bugsAmong(build, subject, storedSearch(build, subject).findings))
     const bugs = all.flatMap((each) => each.bugs)
     const withoutFilePoints = bugs.filter(({ by }) => by.some((kind) => kind !== 'file-points')).length
-    return { count: bugs.length, withoutFilePoints, bugs, untraced: all.flatMap((each) => each.untraced) }
+    const [wrong, untraced] = [all.flatMap((each) => each.wrong), all.flatMap((each) => each.untraced)]
+    return { count: bugs.length, withoutFilePoints, bugs, wrong, untraced }
   }
   const [release, now] = [countsOf('release'), countsOf('now')]
-  return { figures: { release, now }, met: now.count >= 2 * release.count && now.untraced.length === 0 }
+  const isTrusted = now.wrong.length === 0 && now.untraced.length === 0
+  return { figures: { release, now }, met: now.count >= 2 * release.count && isTrusted }
 }
 
 const faultRate = (system) => () => {

@@ -50,7 +50,7 @@ export const SEARCH = [
     '[real bugs in six searches of 20 min](../findings/README.md#what-a-blind-search-finds), against 0.8.0',
     'search-bugs',
     ([{ now, release }]) =>
-      `${now.count} against ${release.count}; ${now.withoutFilePoints} without \`file-points\`; ${now.untraced.length} findings untraced; the target is twice as many`,
+      `${now.count} against ${release.count}; ${now.withoutFilePoints} without \`file-points\`; ${now.wrong.length} findings false, ${now.untraced.length} untraced; the target is twice as many`,
   ],
   ['those searches', 'search-now-*', searched],
   ['the same searches with 0.8.0', 'search-release-*', searched],
