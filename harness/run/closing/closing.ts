@@ -95,9 +95,10 @@ export class ClosingPhase {
     this.#reads = new ReadWatch(workload, system?.followsLeader ? [ANY_NODE] : nodes.slice(0, scenario.concurrency))
     const writeTo = workload.closing?.writeTo
     const differs = (read: ClientOp) => this.#reads.differs(read)
+    const { leaders, renewClients } = parts
     this.epilogue =
       writeTo &&
-      new Epilogue(subject, writeTo, { called: nodes, leaders: parts.leaders, recoveryNs: this.recoveryNs, differs })
+      new Epilogue(subject, writeTo, { called: nodes, leaders, recoveryNs: this.recoveryNs, differs, renewClients })
   }
 
   /** The caller passes every recorded op. */

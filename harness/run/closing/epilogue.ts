@@ -38,6 +38,7 @@ export type EpilogueParts = {
   readonly recoveryNs: number
   /** Returns true if this read has another answer than the final reads of its key. */
   differs(read: ClientOp): boolean
+  readonly renewClients?: (() => void) | undefined
 }
 
 export class Epilogue {
@@ -154,6 +155,7 @@ export class Epilogue {
     return {
       nodes,
       recoveryNs,
+      renewClients: workload.closing?.keepsClients ? undefined : this.#parts.renewClients,
       votersWith: (leader = called[0] as string) => nodesLedBy(nodes, scenario.roles, leader),
       // A client that follows the leader finds it from any worker, and so does one that calls a gateway.
       workersAt: (node) =>

@@ -47,6 +47,8 @@ export type TurnParts = {
   /** Returns true if a write to this key was acknowledged. A client may report the read of any other key as a failure. */
   isAcknowledged(key: string): boolean
   readonly recoveryNs: number
+  /** Gives each worker a new client. An old one may stay with a cut-off leader that refuses it, although the majority serves. */
+  readonly renewClients?: (() => void) | undefined
 }
 
 /** What the reads of a turn have shown so far. */
@@ -197,6 +199,7 @@ export class LeaderTurns {
     const workers = [...new Set(this.#voters.flatMap((node) => this.#parts.workersAt(node).slice(0, 1)))]
     for (let nowNs = beganNs; ; yield sleep(PAUSE_NS.afterWrite)) {
       const isLast = nowNs >= beganNs + this.#parts.recoveryNs
+      if (isLast) this.#parts.renewClients?.()
       let lastError: string | undefined
       for (const worker of workers) {
         const sent = yield* this.#writes.send(this.#writes.unusedKey(), worker)

@@ -319,7 +319,7 @@ it('calls no side a connected majority if one of its servers is down, and then e
 
 describe('the turn of n3, in a cluster whose clients go through a sentinel or a gateway', () => {
   /** Each request takes a second. `leaderAt` names the leader, and `read` answers the final reads of a worker. */
-  function takeTurn({ isServed = () => true, leaderAt = () => 'n1', read = () => 'ok' }) {
+  function takeTurn({ isServed = () => true, leaderAt = () => 'n1', read = () => 'ok', renewClients }) {
     let [seconds, grudge] = [0, {}]
     const parts = {
       nodes: ['n1', 'n2', 'n3', 'sentinel'],
@@ -332,6 +332,7 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
       mayBeLate: () => false,
       isAcknowledged: () => true,
       recoveryNs: 60e9,
+      renewClients,
     }
     const writes = {
       unusedKey: () => 'k',
@@ -364,6 +365,15 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
     const { turns, grudge } = takeTurn({ isServed: (seconds) => seconds === 1 })
     expect(grudge).toEqual(separate([['n2', 'n3', 'sentinel'], ['n1']]))
     expect(turns.doubt.code).toBe('standstill')
+  })
+
+  it('finds no standstill if only the old clients stay with the leader that is cut off', () => {
+    let areNew = false
+    const renewClients = () => {
+      areNew = true
+    }
+    const { turns } = takeTurn({ isServed: (seconds) => seconds === 1 || areNew, renewClients })
+    expect([turns.doubt, turns.notChecked.at(-1)]).toEqual([undefined, expect.stringContaining('no write succeeded')])
   })
 
   it.each([
