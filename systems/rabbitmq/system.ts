@@ -47,7 +47,7 @@ export const rabbitmq: ContainerSystem = {
   knownBugs,
   isCrashOfObservation,
   // The worker that moves dead letters stops on purpose if its queue has no leader, and its supervisor starts another.
-  logs: { ignore: ['exception exit: {error,ra_command_failed}'] },
+  logs: { ignore: ['{error,ra_command_failed}'] },
   outcomes,
   nodes: { min: 1, max: 5 },
   usual: { workload: 'queue' },

@@ -184,7 +184,7 @@ export class LeaderTurns {
     return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
   }
 
-  /** Returns the leader if it may have served the worker in place of the `wanted` node. Clients are not cut off, so they may follow a leader in the minority. */
+  /** Returns the leader if it may have served the worker in place of the `wanted` node. Clients are not cut off, so they may reach the minority. */
   *#rivalOf(wanted: readonly string[], losers: readonly string[], worker: number): Stages<string | undefined> {
     const { leader, isGuessed } = yield* this.#asNemesis(this.#parts.leader())
     if (leader === undefined || isGuessed || wanted.includes(leader)) return undefined
