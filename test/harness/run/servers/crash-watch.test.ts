@@ -75,6 +75,13 @@ describe('a crash in the logs', () => {
   it.each([
     ['an exit', exit('write_failure'), 7, [], 0],
     ['a fatal line', ' ** FATAL ** Cannot create table\n', 7, [], 0],
+    [
+      'a fatal line whose error names an index',
+      '{"level":"fatal","msg":"cannot apply","error":"gap at 543"}\n',
+      7,
+      [],
+      1,
+    ],
     ['a late exit', exit('write_failure'), 11, [], 1],
     ['an exit of the next server process', exit('write_failure'), 7, [{ node: 'n1', exitNs: 6e9 }], 1],
     ['an exit that names a missing index', exit('{missing_key,543}'), 7, [], 1],
