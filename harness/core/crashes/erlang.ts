@@ -132,7 +132,7 @@ function telling(all: readonly string[]): readonly string[] {
     NO_SUCH_FUNCTION.test(atom) ? 'undef' : atom,
   )
   const start = atoms.findIndex((atom) => !WRAPPERS.test(atom))
-  // A callback may return the failed match that it has caught.
+  // One failed match may wrap another, as in {bad_return_value,{badmatch,{error,eio}}}. The innermost value is the one that matters.
   const [error = '', ...values] = atoms.slice(start)
   const value = values.find((atom) => !FAILED_MATCHES.test(atom)) ?? ''
   // Only a value that is itself an error, such as {error,eio}, says why a match failed.

@@ -28,7 +28,7 @@ import { type Stages, single } from './stages.ts'
 
 /** No run has as many faults, so the numbers of the cuts meet none of theirs. */
 const FIRST_CUT = 1_000_000
-/** A leader's name may be out of date for a moment. A rival on the majority's side that is named for this long will stay. */
+/** Just after a cut, a store may still name its former leader. If it names another node of the majority for this long, that node has won the election. */
 const RIVAL_STAYS_NS = 5_000_000_000
 const PAUSE_NS = { afterWrite: 50_000_000, afterReads: 1_000_000_000 }
 
@@ -228,7 +228,7 @@ export class LeaderTurns {
     const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
     this.#reads = reads
     for (let round = 0; ; round++) {
-      // The readers take turns, because a gateway may call only a replica that is cut off.
+      // Each round uses the next worker, because one worker may call a gateway whose only replica is cut off.
       yield onWorkers((worker) => worker === readers[round % readers.length], finalReads().update(healed))
       if (!waits() || (yield sleep(PAUSE_NS.afterReads)) >= untilNs) break
     }

@@ -111,11 +111,12 @@ export class CrashCauses {
     return times !== undefined && this.#has(cause, node, ...times)
   }
 
-  /** Returns true if the same server process wrote both lines, and the later one promptly. */
+  /** Returns true if the log lines with these two timestamps are at most a few seconds apart, and the server did not exit between them. */
   followsPromptly(node: string, earlier: string, later: string): boolean {
     const gapMs = Date.parse(later.trim()) - Date.parse(earlier.trim())
     const [fromMs = Number.NaN] = timesOf(earlier) ?? []
     const isPrompt = gapMs >= 0 && gapMs <= PROMPTLY_NS / 1e6
+    // A server's last line may be stamped just after its exit.
     return isPrompt && !this.#has('end-of-life', node, fromMs, fromMs + gapMs - STAMP_DELAY_NS / 1e6)
   }
 

@@ -324,7 +324,7 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
     const parts = {
       nodes: ['n1', 'n2', 'n3', 'sentinel'],
       votersWith: () => ['n1', 'n2', 'n3'],
-      // Only n3 gets a turn, but its workers then reach every node.
+      // Nodes without workers get no turn, which leaves only that of n3. During that turn, the workers can reach every node.
       workersAt: (node) => (node === 'n3' || turns.node !== undefined ? [0, 1] : []),
       *leader() {
         return yield { ask: 'leader' }
