@@ -237,6 +237,7 @@ function storePlan({ run, plans, overtime, early }: DrivenRun, history: History)
     ...(runtime.kind === 'sim' ? { scheduled } : { isReal: true }),
     timeNs: plans?.endNs,
     overtimeEndNs: overtime?.endNs,
+    stopped: early.sighting ?? early.cut,
   }
   const ending = early.cut !== undefined ? 'early' : overtime?.hasUsedSpare ? 'overtime' : undefined
   const ofSweep = { repeatsTrial: exactly.violatingTrialNs !== undefined, lowered: run.lowered }

@@ -25,6 +25,8 @@ export type Exactly = Pick<RunRecord, 'steps'> & {
   readonly isReal?: boolean
   readonly timeNs?: number | undefined
   readonly overtimeEndNs?: number | undefined
+  /** What ended the main phase before its time, such as the first violation. */
+  readonly stopped?: object | undefined
   /** The targets of a sweep's faults, such as `leader` or `it`. A fault at a point is listed only if the replay must use the same node. */
   readonly provoking?: ReadonlyMap<number, NodeChoice> | undefined
   /** The time at which a sweep began the trial that showed a violation. The plan has that trial several times. */
@@ -61,7 +63,9 @@ export function writtenPlan(history: History, scenario: Scenario, exactly: Exact
   const plannedNs = exactly.timeNs ?? (isOpenEnded ? wholeNs : scenario.timeMs * 1e6)
   const hadOvertime = scenario.nemeses.length > 0 && faults.some(({ planned }) => planned.time > plannedNs)
   const { overtimeEndNs = hadOvertime ? wholeNs : plannedNs } = exactly
-  const timeNs = Math.max(plannedNs, Math.min(overtimeEndNs, wholeNs))
+  // A real cluster may miss the violation next time. The faults in force must not then last for all the time that this run never had.
+  const latestNs = exactly.isReal && exactly.stopped ? wholeNs + LINE_SLACK_NS : Infinity
+  const timeNs = Math.min(latestNs, Math.max(plannedNs, Math.min(overtimeEndNs, wholeNs)))
   const heals = new Map(exactly.steps?.flatMap(({ did, fault, beganNs }) => (did === 'heal' ? [[fault, beganNs]] : [])))
   const steps = faults.flatMap((ops): TimedStep[] => {
     const { fault } = ops.planned.value

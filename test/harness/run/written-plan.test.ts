@@ -19,6 +19,14 @@ describe('the written plan of a run', () => {
   it("leaves out a plan's fault that never took effect, since a step without nodes cannot be read", () => {
     expect(planOf(BEGUN)).not.toContain('kill')
   })
+
+  it.each([
+    ['ends soon after the violation at which a real cluster stopped', { isReal: true, stopped: {} }, 13e9],
+    ['keeps the whole time in the simulator, which meets the violation again', { stopped: {} }, 72e9],
+  ])('%s', (_, exactly, timeNs) => {
+    const history = historyFrom([BEGUN[0], kill(8, 'applied', ['n2']), BEGUN[1]])
+    expect(writtenPlan(history, { nemeses: [], settings: {}, timeMs: 72_000 }, exactly).timeNs).toBe(timeNs)
+  })
 })
 
 describe('the written plan of a power loss', () => {
