@@ -1,5 +1,5 @@
 /**
- * A renewal replaces a client by a new one for the final reads, which must not use old connections. The pool of client programs must know about that,
+ * A renewal replaces a client by a new one, for calls that must not use old connections. The pool of client programs must know about that,
  * but a user's definition may stand between it and the caller. So the flag travels in the asynchronous context.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'

@@ -74,6 +74,8 @@ export class LeaderTurns {
   #down: string | undefined
   /** The cut in force, and its majority. */
   #cut: { readonly fault: number; readonly side: readonly string[] } | undefined
+  /** The worker whose request has last shown who leads. Another one may call a gateway whose only replica is cut off. */
+  #reader: number | undefined
   #reads: TurnReads | undefined
   #answer: ClientOp | undefined
 
@@ -126,6 +128,7 @@ export class LeaderTurns {
     for (const node of nodes) {
       this.node = node
       const [worker] = this.#parts.workersAt(node)
+      this.#reader = worker
       const answer = worker === undefined ? undefined : yield* this.#untilAnswered({ ...elects, worker })
       if (answer === undefined) this.#giveUp(node, '--concurrency leaves it without a client')
       else if (answer.type !== 'ok') this.doubt ??= notElected(node, answer)
@@ -168,6 +171,7 @@ export class LeaderTurns {
     let rivalSinceNs: number | undefined
     for (let tries = 0; ; tries++) {
       const worker = workers[tries % workers.length] as number
+      this.#reader = worker
       // Each try has its own key, because a lock that an earlier try has taken would be refused without a commit.
       const { isServed, nowNs } = yield* this.#writes.send(this.#writes.unusedKey(), worker)
       const rival = isServed && losers.length > 0 ? yield* this.#rivalOf(callers, losers, worker) : undefined
@@ -181,7 +185,7 @@ export class LeaderTurns {
     this.#down = yield* this.#asNemesis(crashedAmong(side))
     if (this.#down !== undefined) return `${this.#down} was down`
     if (this.doubt === undefined) yield* this.#awaitAnyCommit(side, untilNs - withinNs)
-    return `no write succeeded within ${withinNs / 1e9} s while ${listed(side)} were cut off from the rest`
+    return `${listed(side)} committed no write within ${withinNs / 1e9} s while they were cut off from the rest`
   }
 
   /** Returns the leader if it may have served the worker in place of the `wanted` node. Clients are not cut off, so they may reach the minority. */
@@ -196,7 +200,7 @@ export class LeaderTurns {
    * to every node, since the store may have another leader than the one that the cuts were meant to elect.
    */
   *#awaitAnyCommit(side: readonly string[], beganNs: number): Stages {
-    const workers = [...new Set(this.#voters.flatMap((node) => this.#parts.workersAt(node).slice(0, 1)))]
+    const workers = [...new Set(this.#voters.flatMap((node) => this.#parts.workersAt(node)))]
     for (let nowNs = beganNs; ; yield sleep(PAUSE_NS.afterWrite)) {
       const isLast = nowNs >= beganNs + this.#parts.recoveryNs
       if (isLast) this.#parts.renewClients?.()
@@ -211,7 +215,7 @@ export class LeaderTurns {
       this.#down = yield* this.#asNemesis(crashedAmong(side))
       if (this.#down !== undefined) return
       const span = `${Math.floor((nowNs - beganNs) / 1e9)} s`
-      const sentence = `in the turn of ${this.node} to lead, no write succeeded for ${span}, although ${listed(side)} were a connected majority`
+      const sentence = `in the turn of ${this.node} to lead, ${listed(side)} committed no write for ${span}, although they were a connected majority`
       this.doubt = { ...because('standstill', sentence), ...(lastError && { lastError }) }
       return
     }
@@ -219,7 +223,6 @@ export class LeaderTurns {
 
   /** Repeats the final reads through this node. `waited` says how long that took, as in 'a wait of 3 s'. */
   *#readAsLeader(node: string, finalReads: () => Generator): Stages<TurnReads & { readonly waited: string }> {
-    const readers = this.#parts.workersAt(node)
     const reads: TurnReads = { isLate: new Map(), errors: new Map() }
     const waits = () => this.#unreturned(reads) !== undefined || reads.isLate.values().some(Boolean)
     const timeNs = yield mark({ phase: 'final', leader: node })
@@ -227,11 +230,8 @@ export class LeaderTurns {
     // Final reads may skip what a node has shown since the last heal, but that was the state of another leader.
     const healed = { type: 'invoke', worker: 'nemesis', f: 'heal-all', value: null, timeNs } as const
     this.#reads = reads
-    for (let round = 0; ; round++) {
-      // Each round uses the next worker, because one worker may call a gateway whose only replica is cut off.
-      yield onWorkers((worker) => worker === readers[round % readers.length], finalReads().update(healed))
-      if (!waits() || (yield sleep(PAUSE_NS.afterReads)) >= untilNs) break
-    }
+    do yield onWorkers((worker) => worker === this.#reader, finalReads().update(healed))
+    while (waits() && (yield sleep(PAUSE_NS.afterReads)) < untilNs)
     this.#reads = undefined
     return { ...reads, waited: `a wait of ${Math.round(((yield mark({ phase: 'epilogue' })) - timeNs) / 1e9)} s` }
   }

@@ -15,7 +15,7 @@ export class ClientStarts {
   readonly #openedNs = new Map<number, number>()
   /** The workers that have had an answer from any of their clients. */
   readonly #answered = new Set<number>()
-  /** The workers with new clients for the final reads. They are opened at once and without spares, so the measured start-up time does not apply. */
+  /** The workers with renewed clients. Such clients are all opened at once and without spares, so the measured start-up time does not apply. */
   readonly #renewed = new Set<number>()
   #firstOpenedNs: number | undefined
 

@@ -212,7 +212,7 @@ it('a majority that commits nothing in a turn has stood still, although the heal
   }
   const { verdict, record } = await runOn(undefined, {}, { step })
   const sentence = expect.stringMatching(
-    /^in the turn of n3 to lead, no write succeeded for \d+ s, although n3 and n\d/,
+    /^in the turn of n3 to lead, n3 and n\d committed no write for \d+ s, although/,
   )
   expect([verdict, record.doubts[0]]).toMatchObject(['unknown', { code: 'standstill', sentence }])
 })
@@ -241,7 +241,7 @@ describe('a replica is listed as not checked', () => {
       'if it takes no write as the leader',
       ({ value }) => ({ ...FAILS, type: 'info', value }),
       {},
-      "n3's own replica, because no write",
+      "n3's own replica, because n3 and n1 committed no write",
     ],
   ])('%s', async (_, damage, options, why) => {
     const { verdict, notChecked } = await runOn(damage, options)
@@ -336,9 +336,9 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
     }
     const writes = {
       unusedKey: () => 'k',
-      *send() {
+      *send(_, worker) {
         seconds += 1
-        return { isServed: isServed(seconds), nowNs: yield }
+        return { isServed: isServed(seconds, worker), nowNs: yield }
       },
     }
     const turns = new LeaderTurns(parts, writes)
@@ -373,7 +373,7 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
       areNew = true
     }
     const { turns } = takeTurn({ isServed: (seconds) => seconds === 1 || areNew, renewClients })
-    expect([turns.doubt, turns.notChecked.at(-1)]).toEqual([undefined, expect.stringContaining('no write succeeded')])
+    expect([turns.doubt, turns.notChecked.at(-1)]).toEqual([undefined, expect.stringContaining('committed no write')])
   })
 
   it.each([
@@ -385,11 +385,21 @@ describe('the turn of n3, in a cluster whose clients go through a sentinel or a 
     expect(seconds).toBe(after)
   })
 
-  it('reads through the next gateway if the first one calls only the replica that is cut off', () => {
-    const { turns } = takeTurn({
-      leaderAt: (seconds) => (seconds === 0 ? 'n1' : 'n3'),
-      read: (worker) => (worker === 0 ? 'fail' : 'ok'),
-    })
+  const leaderAt = (seconds) => (seconds === 0 ? 'n1' : 'n3')
+
+  it('reads through the gateway that served the write, since another may call only the replica that is cut off', () => {
+    const read = (worker) => (worker === 0 ? 'fail' : 'ok')
+    const { turns } = takeTurn({ leaderAt, isServed: (_, worker) => worker === 1, read })
     expect([turns.doubt, turns.notChecked.join()]).toEqual([undefined, expect.not.stringContaining('n3')])
+  })
+
+  it('lets no other gateway answer in the place of a leader that cannot return a key', () => {
+    const { turns } = takeTurn({ leaderAt, read: (worker) => (worker === 0 ? 'fail' : 'ok') })
+    expect(turns.doubt.code).toBe('replica-behind')
+  })
+
+  it('finds no standstill if any gateway serves within the recovery time', () => {
+    const isServed = (seconds, worker) => seconds === 1 || (worker === 1 && seconds > 40)
+    expect(takeTurn({ leaderAt, isServed }).turns.doubt).toBeUndefined()
   })
 })
