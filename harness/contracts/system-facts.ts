@@ -107,6 +107,8 @@ export type SystemFacts = {
   readonly logs?: LogRules
   /** Returns whether a crash of this process, with these functions on its stack, is in code that ordeal calls only to observe or manage the cluster. */
   readonly isCrashOfObservation?: (process: string | undefined, frames: readonly string[]) => boolean
+  /** Matches the errors with which a part of a server stops on purpose, just after another part has logged an error of the disk. */
+  readonly givesUpWith?: RegExp
   /** Returns whether this node is a replica that refuses writes. Transactional workloads only read from such a node. */
   readonly onlyReads?: (node: string) => boolean
   /**

@@ -47,7 +47,8 @@ export const rabbitmq: ContainerSystem = {
   knownBugs,
   isCrashOfObservation,
   // The worker that moves dead letters stops on purpose if its queue has no leader, and its supervisor starts another.
-  logs: { ignore: ['{error,ra_command_failed}'] },
+  logs: { ignore: ['exception exit: {error,ra_command_failed}', '** {error,ra_command_failed}'] },
+  givesUpWith: /^(segment_writer_segment_write_failure|mnesia_not_running|Cannot create table)/,
   outcomes,
   nodes: { min: 1, max: 5 },
   usual: { workload: 'queue' },

@@ -70,12 +70,13 @@ export const erlang: CrashReader = {
       return frames.length === 0 ? undefined : { error, frames, from: 0, to, form: 'start' }
     }
     const isFull = FULL.test(first)
-    const [, thrown, ofFull] = /(?:(?:exception|,) (error|exit|throw)|with reason): (.*)/.exec(text) ?? []
-    const reason = isFull ? ofFull : withoutClass(text)
+    const reason = isFull
+      ? /(?:(?:exception|,) (?:error|exit|throw)|with reason): (.*)/.exec(text)?.[1]
+      : withoutClass(text)
     if (reason === undefined) return { error: 'an unknown error', frames: [], from: 0, to }
     const process = (/registered_name: ([^\s,[]+)/.exec(text) ?? /initial call: ([^\s:,]+)/.exec(text))?.[1]
     const form = isFull ? { form: 'full' as const } : SUMMARY.test(first) && { form: 'summary' as const }
-    return { ...readReason(reason, isFull && thrown === 'exit'), process, from: 0, to, ...form }
+    return { ...readReason(reason), process, from: 0, to, ...form }
   },
 }
 
@@ -102,7 +103,7 @@ function textOf(lines: Lines): { readonly text: string; readonly to: number } {
   return { text, to: parts.length - 1 }
 }
 
-function readReason(text: string, isExit = false): Omit<CrashReport, 'from' | 'to'> {
+function readReason(text: string): Omit<CrashReport, 'from' | 'to'> {
   const [sentence = '', named] = Object.entries(SENTENCES).find(([each]) => text.startsWith(each)) ?? []
   const term = parseTerm(text.slice(sentence.length).replace(/^:/, ''))
   // A process that dies of another one's error has that error and its stack inside its own reason.
@@ -120,7 +121,6 @@ function readReason(text: string, isExit = false): Omit<CrashReport, 'from' | 't
     frames: (origin?.frames ?? [...apart, ...printed]).map(plainFunction),
     reason,
     isHandled: ORDERLY.test(error) && expectedKind(reason ?? '') !== 'io',
-    givesUp: isExit && !FAILED_MATCHES.test(error) && !/\d/.test(text.split(' in function ')[0] ?? ''),
   }
 }
 

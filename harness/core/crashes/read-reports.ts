@@ -2,7 +2,6 @@
 
 import { outOfMemory, signal, workerTimeout } from './deaths.ts'
 import { elixir, erlang } from './erlang.ts'
-import { DISK_ERROR } from './expected.ts'
 import { go, goRace } from './go.ts'
 import { jvm, jvmItself } from './jvm.ts'
 import { abort, assertion, redisPanic, sanitizer } from './native.ts'
@@ -50,7 +49,7 @@ const WAITING_MAX = 200
 /** A summary counts only if no full report of the same error follows it. */
 export function* readReports(log: Iterable<StampedLine>): Generator<FoundReport> {
   const waiting: FoundReport[] = []
-  for (const report of withWorkerTimeouts(withDiskErrors(withStacksOfStarts(reportsBy(ALL, log))))) {
+  for (const report of withWorkerTimeouts(withStacksOfStarts(reportsBy(ALL, log)))) {
     const summary = report.form === 'full' ? waiting.findIndex(({ error }) => error === report.error) : -1
     if (summary !== -1) waiting.splice(summary, 1)
     if (report.form === 'summary') waiting.push(report)
@@ -73,18 +72,6 @@ function* withStacksOfStarts(reports: Iterable<FoundReport>): Generator<FoundRep
       start = undefined
       yield { ...report, ...stack }
     } else yield report
-  }
-}
-
-/** A server may log the error of its disk, and in the next line give up with an error of its own. The first is then the reason for both. */
-function* withDiskErrors(reports: Iterable<FoundReport>): Generator<FoundReport> {
-  let ofDisk: { readonly reason: string; readonly nextLine: number } | undefined
-  for (const report of reports) {
-    const { reason, first, from, to } = report
-    const follows = reason !== undefined && ofDisk?.nextLine === first.number
-    yield follows ? { ...report, reason: `${reason}: ${ofDisk?.reason}` } : report
-    ofDisk =
-      reason !== undefined && DISK_ERROR.test(reason) ? { reason, nextLine: first.number + to - from + 1 } : undefined
   }
 }
 

@@ -21,11 +21,6 @@ export type CrashReport = {
   readonly reason?: string | undefined
   /** The server caught an exception of its own or ended a process on purpose, and shows that it expected this. */
   readonly isHandled?: boolean
-  /**
-   * The code chose to end here, by a fatal line or by Erlang's `exit`, and may have logged the reason in an earlier report. A report with
-   * a number does not give up in this sense, because it describes a state that must not be, such as a missing index.
-   */
-  readonly givesUp?: boolean
   /** The offsets of the report's first and last line. */
   readonly from: number
   readonly to: number

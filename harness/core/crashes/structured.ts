@@ -67,7 +67,6 @@ export const fatalLine: CrashReader = {
       error: fixedWords(message.replace(/^[\s:\]|-]+/, '').replace(/\t\{.*/, '')),
       frames: calls.length > 0 ? goFrames(calls) : caller === undefined ? [] : [fileName(caller)],
       reason: /^Check failed|runtime error: /.test(cause ?? message) ? undefined : (cause ?? message),
-      givesUp: !/\d/.test(message + (cause ?? '')),
       from: 0,
       to: 0,
     }

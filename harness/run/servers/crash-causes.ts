@@ -116,8 +116,9 @@ export class CrashCauses {
     const gapMs = Date.parse(later.trim()) - Date.parse(earlier.trim())
     const [fromMs = Number.NaN] = timesOf(earlier) ?? []
     const isPrompt = gapMs >= 0 && gapMs <= PROMPTLY_NS / 1e6
-    // A server's last line may be stamped just after its exit.
-    return isPrompt && !this.#has('end-of-life', node, fromMs, fromMs + gapMs - STAMP_DELAY_NS / 1e6)
+    // A server's last lines may be stamped just after its exit.
+    const writtenMs = fromMs - STAMP_DELAY_NS / 1e6
+    return isPrompt && !this.#has('end-of-life', node, writtenMs, writtenMs + gapMs)
   }
 
   /** A server reads a wiped or restored folder when it starts and rejoins. So that explains errors for as long as it explains an exit (causes.ts). */

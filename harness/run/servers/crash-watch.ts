@@ -1,6 +1,6 @@
 /** Reads the saved logs of a real cluster for crash reports. Tests may share a cluster, so each reading continues after the last one. */
 import { CRASH, CRASHES_MAX, type Crash, type Crashes, type ExpectedKind, whatCrashed } from '../../core/crash.ts'
-import { expectedKind } from '../../core/crashes/expected.ts'
+import { DISK_ERROR, expectedKind } from '../../core/crashes/expected.ts'
 import { type FoundReport, readReports, type StampedLine } from '../../core/crashes/read-reports.ts'
 import { CrashTally, type Sighted } from '../../core/crashes/tally.ts'
 import { because, type Doubt } from '../../core/doubts/doubt.ts'
@@ -95,14 +95,14 @@ export class CrashWatch {
         add({ error, frames: [], first: firstOf(line, [line.text], reading), isOfPattern: true })
       }
     }
-    let stampOfFileError = ''
+    let diskError: FoundReport | undefined
     for (const report of readReports(this.#newLines(log, reading.node, matchRules))) {
       const { error, frames, process, first, lines } = report
       const isOfObservation = observed?.(process, frames) === true
       const sighted = { error, frames, first: firstOf(first, lines, reading) }
       const excuse = this.#excuseOf(report, reading.node)
-      if (excuse === 'io') stampOfFileError = first.stamp
-      const isSequel = this.#givesUpAfter(stampOfFileError, report, reading.node)
+      const isSequel = diskError !== undefined && this.#givesUpAfter(diskError, report, reading.node)
+      if (excuse === 'io' && DISK_ERROR.test(report.reason ?? '')) diskError = report
       add(
         { ...sighted, ...(process && { process }), ...(isOfObservation && { isOfObservation }) },
         excuse ?? (isSequel ? 'io' : undefined),
@@ -122,9 +122,11 @@ export class CrashWatch {
     this.#linesRead.set(node, last)
   }
 
-  /** One part of a server meets an error of the disk, and others then give up without naming it. A programming error counts even then. */
-  #givesUpAfter(stampOfFileError: string, { givesUp, reason, first }: FoundReport, node: string): boolean {
-    return givesUp === true && reason !== undefined && this.causes.followsPromptly(node, stampOfFileError, first.stamp)
+  /** A server may give up because of a disk error without naming it: in the very next line, or with an error that its system declares. */
+  #givesUpAfter(diskError: FoundReport, { error, reason, first }: FoundReport, node: string): boolean {
+    const isNextLine = first.number === diskError.first.number + diskError.to - diskError.from + 1
+    const givesUp = (isNextLine && reason !== undefined) || this.#subject.system?.givesUpWith?.test(error) === true
+    return givesUp && this.causes.followsPromptly(node, diskError.first.stamp, first.stamp)
   }
 
   #excuseOf({ reason, isHandled, first }: FoundReport, node: string): ExpectedKind | undefined {

@@ -228,17 +228,13 @@ describe('a report', () => {
   })
 
   it.each([
-    ['', 'RuntimeException', 0],
-    ['', 'NullPointerException', 1],
-    ['INFO serving\n', 'RuntimeException', 1],
-  ])('after an error of the disk and %j, with a %s, makes %i crashes', (between, type, length) => {
-    const ofDisk = trace('ERROR cannot read\njava.io.IOException: Input/output error')
-    expect(crashesIn(ofDisk + between + trace(`ERROR giving up\njava.lang.${type}`))).toHaveLength(length)
-  })
-
-  it('keeps its name if another writer has put text before its first line', () => {
-    const torn = sample('rabbitmq-wal').replaceAll(/^.*crasher:$/gm, "c$^0/1-0-',1$&")
-    expect([torn === sample('rabbitmq-wal'), namesIn(torn)]).toEqual([false, namesIn(sample('rabbitmq-wal'))])
+    ['', 'RuntimeException', 5, 0],
+    ['', 'RuntimeException', 20, 1],
+    ['', 'NullPointerException', 5, 1],
+    ['INFO serving\n', 'RuntimeException', 5, 1],
+  ])('after an error of the disk and %j, with a %s in second %i, makes %i crashes', (between, type, second, length) => {
+    const ofDisk = stamped(trace('ERROR cannot read\njava.io.IOException: Input/output error') + between, 5)
+    expect(crashesIn(ofDisk + stamped(trace(`ERROR giving up\njava.lang.${type}`), second))).toHaveLength(length)
   })
 
   it('keeps its frames if another thread logs between them', () => {

@@ -72,31 +72,27 @@ describe('a crash in the logs', () => {
 
   const exit = (reason) =>
     `  crasher:\n    exception exit: ${reason}\n      in function  log:flush/1 (log.erl, line 7)\n`
+  const GIVES_UP = exit('{segment_writer_segment_write_failure,rabbit@n1}')
   it.each([
-    ['an exit', exit('write_failure'), 7, [], 0],
-    ['a fatal line', ' ** FATAL ** Cannot create table\n', 7, [], 0],
-    [
-      'a fatal line whose error names an index',
-      '{"level":"fatal","msg":"cannot apply","error":"gap at 543"}\n',
-      7,
-      [],
-      1,
-    ],
-    ['a late exit', exit('write_failure'), 11, [], 1],
-    ['an exit of the next server process', exit('write_failure'), 7, [{ node: 'n1', exitNs: 6e9 }], 1],
-    ['an exit that names a missing index', exit('{missing_key,543}'), 7, [], 1],
-    ['a bad return value', exit('{bad_return_value,ok}'), 7, [], 1],
+    ['an exit that the system declares', GIVES_UP, 7, [], 0],
+    ['a fatal line that it declares', ' ** FATAL ** Cannot create table\n', 7, [], 0],
+    ['a late exit', GIVES_UP, 11, [], 1],
+    ['an exit of the next server process', GIVES_UP, 7, [{ node: 'n1', exitNs: 6e9 }], 1],
+    ['the same, if the last line was stamped after the exit', GIVES_UP, 7, [{ node: 'n1', exitNs: 4.99e9 }], 1],
+    ['any other exit', exit('badarg'), 7, [], 1],
+    ['any other fatal line', '{"level":"fatal","msg":"range failed to find revision pair"}\n', 7, [], 1],
     ['an error of the program', WAL, 7, [], 1],
   ])('after an error of a failing disk counts unless the server only gives up: %s', (_, text, second, ends, count) => {
     const n1 = stamped(`${sample('expected-rabbitmq-disk-error')}serving\n`, 5) + stamped(text, second)
     const failing = [{ nodes: ['n1'], fromNs: 0, toNs: Infinity, failsFiles: true }]
-    const watch = new CrashWatch({ scenario: {} }, ['n1'])
+    const watch = new CrashWatch({ scenario: {}, system: systemNamed('rabbitmq') }, ['n1'])
     expect(watch.read(saveLogs({ n1 }), ZERO_AT, undefined, ends, failing).crashes.found).toHaveLength(count)
   })
 
-  it("is none if RabbitMQ's worker for dead letters stops for lack of a leader", () => {
-    const n1 = exit('{error,ra_command_failed}') + WAL
-    expect(readLogs({ n1 }, { system: systemNamed('rabbitmq') }).crashes.found).toMatchObject([{ name: NAME }])
+  it("does not count if RabbitMQ's worker for dead letters stops for lack of a leader", () => {
+    const n1 = exit('{error,ra_command_failed}') + exit('{function_clause,{error,ra_command_failed}}')
+    const { found } = readLogs({ n1 }, { system: systemNamed('rabbitmq') }).crashes
+    expect(found).toMatchObject([{ error: 'function_clause' }])
   })
 
   it('may hide in a log that a node lacks, so the run does not pass if the user has asked for that log', () => {
