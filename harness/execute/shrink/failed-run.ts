@@ -20,6 +20,7 @@ import { type Scenario, withoutRandomFaults } from '../../core/scenario.ts'
 import { namesOf } from '../../core/verdict.ts'
 import { loadPlanFile, parsePlanText } from '../../plugins/plan-file.ts'
 import { requireTrustedCommands } from '../../plugins/trust.ts'
+import { hidesReplicas } from '../../run/closing/epilogue.ts'
 import { factsOfRun } from '../../run/judge/run-facts.ts'
 import type { StoredRun } from '../../run/store/reader.ts'
 import { PLAN_FILE, SHRUNK_FILE } from '../../run/store/store.ts'
@@ -29,7 +30,7 @@ import { isPlanEdited, prepareStoredRun } from '../../scenario/prepare-stored-ru
 import { type OpenedRun, recorded } from '../stored-folder.ts'
 import { type RoleContext, stepsOf } from './roles.ts'
 import { givenSettings, withOnlySettings } from './settings.ts'
-import { periodOf, suspectOrder } from './suspects.ts'
+import { endedBeforeTurns, periodOf, suspectOrder } from './suspects.ts'
 import { compareSize, nodesOf, type SuspectStep, stepsIn, type Timeline, timelineOf } from './timeline.ts'
 import { withTrigger } from './triggers.ts'
 
@@ -83,7 +84,11 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     const timeNs = Math.ceil(timeline.timeNs / 1e6) * 1e6
     return { name: NAME, timeNs, body: isOriginal ? written.body : stepsOf(timeline, cluster) }
   }
-  const stops = stopsAt(finding, record, stored)
+  const skipsTurns = finding.kind === 'anomaly' && hasTurns(stored) && endedBeforeTurns(history, period)
+  const shortcuts = {
+    ...(stopsAt(finding, record, stored) && { stopOnViolation: true as const }),
+    ...(skipsTurns && { skipsLeaderTurns: true as const }),
+  }
   return {
     directory: realpathSync(folder), // The link `latest` will soon point to the shrunk run.
     isSimulated,
@@ -95,7 +100,7 @@ export async function readFailedRun(run: OpenedRun, options: FailedRunOptions): 
     runOf(timeline) {
       const { lines, settings } = timeline
       const skipped = ofAssertion ? ofAssertion.lines.filter((line) => !lines?.includes(line)) : undefined
-      const changed = skipped ? withSkipped(stored, skipped) : withPlan(stored, planOf(timeline), stops)
+      const changed = skipped ? withSkipped(stored, skipped) : withPlan(stored, planOf(timeline), shortcuts)
       return {
         ...withOnlySettings(changed, stored, settings),
         ...(finding.kind !== 'anomaly' && !isSimulated && HASTE),
@@ -209,8 +214,13 @@ function stopsAt({ kind, name }: RunFinding, record: RunRecord, { system, worklo
   )
 }
 
+/** Returns true if the tries would have leaders' turns. One turn can take longer than all the rest of a try. */
+function hasTurns(run: PreparedRun): boolean {
+  return run.system.runtime !== 'sim' && hidesReplicas(run, { hasLeader: run.system.leader !== undefined })
+}
+
 /** The fault plan is serialized and parsed again, so that each rerun uses exactly the plan file that the user will get. */
-function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stops: boolean): PreparedRun {
+function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, shortcuts: Partial<Scenario>): PreparedRun {
   const { storedSchedule, untilPlansEnd, expect, stopOnMonitors, skippedFaults, ...rest } = withoutRandomFaults(
     stored.scenario,
   )
@@ -220,7 +230,7 @@ function withPlan({ schedule: _, ...stored }: PreparedRun, plan: FaultPlan, stop
   const text = planText(plan)
   return {
     ...stored,
-    scenario: { ...scenario, name: scenarioName(scenario), ...(stops && { stopOnViolation: true }) },
+    scenario: { ...scenario, name: scenarioName(scenario), ...shortcuts },
     faultPlans: [parsePlanText(text, SHRUNK_FILE).read(stored.families.filter(isUsersFamily))],
     planFiles: [{ from: SHRUNK_FILE, files: [{ path: SHRUNK_FILE, text }] }],
   }

@@ -5,6 +5,7 @@ import { operationsOf } from '../../../reports/operation-view.ts'
 import { closestPoint } from '../../../reports/suspects/closest-point.ts'
 import { periodOfAnomaly, periodOfDoubt } from '../../../reports/suspects/finding-period.ts'
 import { type FindingPeriod, faultsUntil, suspectFaults } from '../../../reports/suspects/suspect-faults.ts'
+import { phaseMarks } from '../../core/history/before-closing.ts'
 import type { History } from '../../core/history/history.ts'
 import type { RunFinding } from '../../core/results/finding.ts'
 import { leadAnomaly } from '../../core/results/lead-anomaly.ts'
@@ -37,6 +38,11 @@ export function periodOf(record: RunRecord, history: History, { kind, name }: Ru
   return exit
     ? { fromNs: exit.timeNs, toNs: exit.timeNs, nodes: [exit.node] }
     : periodOfDoubt(record, { code: name, name })
+}
+
+/** Returns true if the period had ended before the nodes began to lead in turn. */
+export function endedBeforeTurns(history: History, { toNs }: FindingPeriod): boolean {
+  return !phaseMarks(history).some(({ value, time }) => value.phase === 'epilogue' && time <= toNs)
 }
 
 /** Returns the numbers of the faults that began before the finding: its suspects, and then the others, the latest first. */

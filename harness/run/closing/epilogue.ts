@@ -173,7 +173,7 @@ export class Epilogue {
 }
 
 /** Returns true if a replica's state may show only when it leads, and the workload can read it then. */
-function hidesReplicas(subject: Subject, { hasLeader }: LeaderAccess): boolean {
+export function hidesReplicas(subject: Subject, { hasLeader }: Pick<LeaderAccess, 'hasLeader'>): boolean {
   const { workload, system } = subject
   if (system === undefined || workload.closing?.repeatsReads !== true) return false
   if (electionRequestOf(subject) !== undefined) return true
