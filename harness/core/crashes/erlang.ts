@@ -135,8 +135,9 @@ function telling(all: readonly string[]): readonly string[] {
   // One failed match may wrap another, as in {bad_return_value,{badmatch,{error,eio}}}. The innermost value is the one that matters.
   const [error = '', ...values] = atoms.slice(start)
   const value = values.find((atom) => !FAILED_MATCHES.test(atom)) ?? ''
-  // Only a value that is itself an error, such as {error,eio}, says why a match failed.
-  const length = FAILED_MATCHES.test(error) && !WRAPPERS.test(value) ? 2 : TELLING_ATOMS
+  // Only a value that is itself an error, such as {error,eio} or {file_error,Path,eio}, says why a match failed.
+  const isError = WRAPPERS.test(value) || value.endsWith('_error')
+  const length = FAILED_MATCHES.test(error) && !isError ? 2 : TELLING_ATOMS
   return atoms.slice(start, start + length).filter((atom) => !WRAPPERS.test(atom))
 }
 

@@ -214,6 +214,7 @@ describe('a report', () => {
     ['io', crasher('{write_failure,[{k0,{{badmatch,{error,enospc}},[{segment,write,2,[]}]}}]}')],
     ['io', trace('java.lang.InternalError: a fault occurred in an unsafe memory access operation')],
     ['io', crasher('{bad_return_value,{badmatch,{error,enospc}}}')],
+    ['io', crasher('no match of right hand side value {file_error,"/data/meta.dets",eio}')],
     ['io', crasher('bad generator {error,{premature_eof,"names.dets"}}')],
     ['connection', crasher('no match of right hand side value noconnect')],
     ['connection', crasher('{coordinator_unavailable,{resource,<<"/">>,queue,<<"k0">>}}')],
