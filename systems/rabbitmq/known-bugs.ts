@@ -93,6 +93,17 @@ export const knownBugs: readonly KnownBug[] = [
     isIn: (version) => version === '4.2.5',
     crashes: ['crash-badmatch-in-ra-log-meta-handle-batch-2c062b'],
   },
+  {
+    what: 'a classic queue crashes at each start if a power loss has left zeros in the header of a segment',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-case-clause-in-rabbit-classic-queue-store-v2-8bc4b9'],
+    losesData: true,
+  },
+  {
+    what: 'the removal of a member crashes if a starting node applies the deletion of its queue',
+    isIn: (version) => version === '4.3.6',
+    crashes: ['crash-badmatch-in-ra-server-proc-terminate-78e778'],
+  },
 ]
 
 /** These functions answer a GET of the management API, or encode any of its answers. A crash in them ends only that request. */
