@@ -2,6 +2,6 @@
 ARG BASE
 FROM ${BASE}
 RUN apt-get update -qq \
- && apt-get install -y -qq --no-install-recommends etcd-server \
+ && apt-get install -y -qq --no-install-recommends etcd-server etcd-client \
  && rm -rf /var/lib/apt/lists/* \
  && etcd --version | grep -qx 'etcd Version: 3.5.16'

@@ -1,5 +1,5 @@
-# etcd as built by prepare.sh: one static binary, the list of its modules, and nothing else, not even a shell.
+# etcd as built by prepare.sh: static binaries, the list of the server's modules, and nothing else, not even a shell.
 FROM scratch
-COPY etcd /usr/local/bin/etcd
+COPY etcd etcdctl etcdutl /usr/local/bin/
 COPY packages.txt /usr/share/ordeal/packages.txt
 ENV PATH=/usr/local/bin

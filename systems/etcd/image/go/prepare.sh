@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds the etcd server of one released version on the host with the ordinary go client:
-#   sh prepare.sh VERSION OUTPUT_DIRECTORY     leaves there etcd, a static Linux binary, and packages.txt, its modules
+#   sh prepare.sh VERSION OUTPUT_DIRECTORY     leaves there etcd, etcdctl and etcdutl, and packages.txt, the server's modules
 # `go install MODULE@VERSION` is not possible: etcd's go.mod has replace directives, which it refuses. A module of our
 # own that requires the server selects the very dependencies the release names, since nothing else asks for newer ones.
 set -eu
@@ -21,10 +21,16 @@ cp "$sums" go.sum
 go get "go.etcd.io/etcd/server/v3@v$version"
 # -v names each package, which shows that the build goes on.
 go build -v -trimpath -ldflags '-s -w' -o etcd go.etcd.io/etcd/server/v3
+# The operator's tools come afterwards, so that their requirements cannot change what the server is built from.
+tools=$version
+# go.sum has no checksums for the tools of 3.5.30, so that release gets those of a later patch.
+[ "$version" != 3.5.30 ] || tools=3.5.35
+go get "go.etcd.io/etcd/etcdctl/v3@v$tools" "go.etcd.io/etcd/etcdutl/v3@v$tools"
+go build -v -trimpath -ldflags '-s -w' -o . go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
 if unknown=$(grep -vxFf "$sums" go.sum); then
   echo "go.sum of the recipe lacks the checksums of these modules. Compare them with a source you trust, then add the lines:"
   echo "$unknown"
   exit 1
 fi
 go version -m etcd | awk 'NR == 1 { print "go", substr($2, 3) } $1 == "dep" { print $2, $3 }' >"$output/packages.txt"
-mv etcd "$output/etcd"
+mv etcd etcdctl etcdutl "$output"
