@@ -35,6 +35,7 @@ import {
   refuseOutputs,
   slowConnection,
 } from './families/requests.ts'
+import { restart } from './families/restart.ts'
 import { restartStorm, rollingRestart } from './families/restarts.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from './families/shaped-partitions.ts'
 import { transfer } from './families/transfer.ts'
@@ -100,6 +101,7 @@ export const MISHAPS: readonly PlanFamily[] = [
   refuseDatabase,
   slowConnection,
   failCall,
+  restart,
 ]
 
 /** The fault families that only plans can use. A user's family of the same name takes precedence. */

@@ -12,6 +12,7 @@ import { plainFault } from '../harness/core/plain-words.ts'
 import type { DownNode } from '../harness/core/results/disk-record.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { counted, listed, seconds } from './format.ts'
+import { givenUpBySteps } from './given-up.ts'
 import type { Row } from './labelled-rows.ts'
 import { tellingLine } from './server-log.ts'
 import { clipped } from './visible.ts'
@@ -132,8 +133,8 @@ export function diskRows(record: RunRecord): readonly Row[] {
   const namesRules = rules !== '' && record.faults.every(({ heldCall }) => heldCall === undefined)
   const totals = record.verdict !== 'invalid' ? diskTotals(record) : namesRules ? `power loss followed ${rules}` : ''
   const rows: Row[] = totals === '' ? [] : [{ label: 'disks', text: totals, isOptional: true }]
-  const beyond = record.verdict === 'invalid' ? undefined : lostDataSentence(record)
-  if (beyond !== undefined) rows.push({ label: 'promise', text: beyond })
+  const beyond = [...givenUpBySteps(record).map(({ sentence }) => sentence), lostDataSentence(record) ?? []].flat()
+  if (record.verdict !== 'invalid' && beyond.length > 0) rows.push({ label: 'promise', text: beyond.join(' ') })
   if (first === undefined) return rows
   const line = tellingLine(first.lines)
   const text = [

@@ -38,7 +38,7 @@ export const INTERRUPTIONS: readonly string[] = [...QUORUM_FAULTS, 'cut', 'cut-p
 /** The faults under which a replica may receive nothing from its leader. */
 export const ABSENCES: readonly string[] = [
   ...faultsOf('crash', 'partition'),
-  ...['power', 'graceful-stop', 'upgrade', 'wipe', 'restore', 'cut', 'cut-port'],
+  ...['power', 'graceful-stop', 'restart', 'upgrade', 'wipe', 'restore', 'cut', 'cut-port'],
 ]
 
 /** The faults after which a node may lack data that it had written. */

@@ -82,6 +82,8 @@ export type ConfigContext = {
   readonly files: { readonly [part in ConfigPart]?: string | undefined }
   readonly isAttached: boolean
   readonly isDirected?: boolean
+  /** The settings are those of a plan's step `restart`, for a server that has its data already. */
+  readonly isRestart?: boolean
   /** The variables and the mounted files of the servers in a compose project. They hold secrets, and are never stored. */
   readonly project?: readonly (readonly [name: string, text: string])[] | undefined
   readonly version?: string | undefined

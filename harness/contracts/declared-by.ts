@@ -60,6 +60,7 @@ export function declaredBy(parts: Declaring, run: Pick<Combination, 'version'> &
     defaults,
     meanings: Object.fromEntries(meanings),
     ...(promises && { promises }),
+    ...(system?.unsafeSteps && { unsafeSteps: system.unsafeSteps }),
     ...(real && { inForce: real.inForce }),
     ...(shortened.length > 0 && { shortened }),
     ...(fixes && { serviceFixes: fixes }),

@@ -5,7 +5,7 @@ import type { FaultOptions, Given, Nodes, Sides, StepOptions, Time } from './pla
 export type FamilyWithParameters =
   'kill' | 'power' | 'restart-storm' | 'rolling-restart' | 'partition' | 'halves' | 'bridge' | 'majorities-ring' | 'minority-third' | 'one-way' | 'cpu'
   | 'packet' | 'netem' | 'rate' | 'clock' | 'clock-jump' | 'wall-jump' | 'wall-drift' | 'wall-strobe' | 'disk' | 'lying-disk' | 'bit-flip' | 'upgrade' |
-  'client-lag' | 'wipe' | 'restore' | 'kill-process' | 'exec' | 'hold-request' | 'fail-call'
+  'client-lag' | 'wipe' | 'restore' | 'kill-process' | 'exec' | 'hold-request' | 'fail-call' | 'restart'
 
 export type DeclaredVerbs = {
   /** Cuts the nodes off from all others, both ways. */
@@ -80,7 +80,7 @@ export type DeclaredVerbs = {
   wallStrobe(nodes: Nodes, options?: FaultOptions & Given<{ offsetMs?: number; periodMs?: number; spread?: boolean }>): Verb
   /** Makes fsync slow or fail with EIO, and on containers also reads and writes. */
   disk(nodes: Nodes, options?: FaultOptions & Given<{ mishap?: 'slow' | 'fail-sync' | 'slow-read' | 'slow-write' | 'fail-read' | 'fail-write'; delayUs?:
-    number; files?: string }>): Verb
+    number; sharePpm?: number; files?: string }>): Verb
   /** Asks the leader to transfer leadership to another node. */
   transfer(nodes: Nodes, options?: FaultOptions): Verb
   /** Removes members from the running cluster and adds them back. */
@@ -107,7 +107,7 @@ export type DeclaredVerbs = {
   restore(nodes: Nodes, options?: FaultOptions & Given<{ folder?: string }>): Verb
   /** Kills the processes of one name (SIGKILL), and later restarts each container that has ended with them. */
   killProcess(nodes: Nodes, options: FaultOptions & Given<{ name: string }>): Verb
-  /** Runs a command in the containers of servers, which must exit with 0. */
+  /** Runs a command, which must exit with 0, in the containers of servers or on the data of stopped ones. */
   exec(nodes: Nodes, options: FaultOptions & Given<{ command: string | readonly string[] }>): Verb
   /** Holds back the results of your service (--app), while its commits pass. */
   holdOutputs(nodes: Nodes, options?: FaultOptions): Verb
@@ -133,4 +133,7 @@ export type DeclaredVerbs = {
   slowConnection(nodes: Nodes, options?: FaultOptions): Verb
   /** Fails the call on a file that `when` names, with EIO or ENOSPC. */
   failCall(nodes: Nodes, options?: FaultOptions & Given<{ error?: 'EIO' | 'ENOSPC' }>): Verb
+  /** Shuts servers down, and starts them with other settings, variables, arguments or another version. */
+  restart(nodes: Nodes, options?: FaultOptions & Given<{ set?: { readonly [name: string]: string | number | boolean }; env?: { readonly [name: string]:
+    string | number | boolean }; args?: string | readonly string[]; version?: string }>): Verb
 }

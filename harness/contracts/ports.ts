@@ -17,7 +17,7 @@ import type { Grudge } from '../core/faults/fault.ts'
 import type { LinesCheck, LinesStep } from '../core/faults/held-lines.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/faults/link-quality.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
-import type { DataStep, InsideStep, MishapCheck, MishapStep, Obstacle } from '../core/faults/mishaps.ts'
+import type { MishapCheck, MishapStep, Obstacle } from '../core/faults/mishaps.ts'
 import type { MonotonicClockStep } from '../core/faults/monotonic-skew.ts'
 import type { RequestsCheck, RequestsStep } from '../core/faults/requests.ts'
 import type { ResetCheck, ResetStep } from '../core/faults/resets.ts'
@@ -90,6 +90,7 @@ export const PORTS = {
   disk: { containers: 'optional', simulator: 'always', takesNodesOut: true },
   admin: { containers: 'optional', simulator: 'optional' },
   version: { containers: 'optional', simulator: 'never' },
+  server: { containers: 'optional', simulator: 'never' },
   shutdown: { containers: 'always', simulator: 'never', takesNodesOut: true, usesServer: true },
   exec: { containers: 'always', simulator: 'never', attached: true, usesServer: true },
   data: { containers: 'always', simulator: 'always', usesServer: true },
@@ -157,6 +158,7 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
  *   faults cut.
  * - version: `next` restarts, on the other version, the first of these nodes that the rolling upgrade or downgrade has
  *   not reached, or finalizes the upgrade. After `end` the version stays.
+ * - server: see core/faults/server-change.ts.
  * - shutdown: `request` sends each server its image's stop signal, which is usually SIGTERM, and waits until it has ended.
  *   A server that takes too long is killed.
  * - requests: only the instances of the user's service have it. See core/faults/requests.ts.
@@ -193,8 +195,7 @@ export type PortStep =
   | ResetStep
   | CpuStep
   | DiskStep
-  | DataStep
-  | InsideStep
+  | MishapStep
   | RequestsStep
   | LinesStep
   | { readonly port: 'admin'; readonly do: 'transfer'; readonly fault: number; readonly to: string }

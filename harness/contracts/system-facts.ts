@@ -7,7 +7,7 @@ import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { LogRules } from '../core/log-pattern.ts'
 import type { Moments } from '../core/plan/aimed.ts'
-import type { PromiseRow, RecordRemovals } from '../core/results/declared.ts'
+import type { PromiseRow, RecordRemovals, UnsafeStep } from '../core/results/declared.ts'
 import type { Roles } from '../core/roles.ts'
 import type { ObjectKind } from '../core/topology.ts'
 import type { Variations } from '../core/variations.ts'
@@ -75,6 +75,8 @@ export type SystemFacts = {
   /** Describes how the system takes settings and configuration files in the vendor's own format, if it does. */
   readonly configuration?: Configurable
   readonly promises: readonly PromiseRow[]
+  /** A report says so if a plan has taken one of these steps. */
+  readonly unsafeSteps?: readonly UnsafeStep[]
   readonly outcomes: readonly OutcomeRow[]
   /** The known bugs of the system's releases. A run warns of those that it may hit on its version. */
   readonly knownBugs?: readonly KnownBug[]

@@ -18,6 +18,7 @@ const ABILITIES: { readonly [port: string]: string } = {
   disk: 'disk faults',
   admin: 'changes of members or of the leader',
   version: 'upgrades',
+  server: 'restarts with other settings',
   shutdown: 'graceful stops',
   exec: 'running commands beside a server',
   data: "deleting, copying or restoring a node's data",

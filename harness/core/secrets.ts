@@ -111,6 +111,12 @@ export function restoreSecrets(command: string, environment: Readonly<Environmen
   })
 }
 
+/** Works like `restoreSecrets` for a step of a plan. The program may print such a secret, whose variable need not look like that of one. */
+export function withSecretsNoted(word: string, environment: Readonly<Environment>): string {
+  for (const [, name = ''] of word.matchAll(PLACEHOLDER)) noteSecret(name, environment[name] ?? '')
+  return restoreSecrets(word, environment)
+}
+
 /** Returns the secret environment variables, longest value first, since one value may contain another. */
 function secretsOf(environment: Readonly<Environment>): readonly { readonly name: string; readonly value: string }[] {
   return Object.keys(environment)

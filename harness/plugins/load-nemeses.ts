@@ -173,7 +173,8 @@ const common = { help: nonEmpty, isRequired: flag, needsRealFiles: flag, unit }
 const choices = v.pipe(v.array(v.union([v.string(), v.number(), v.boolean()])), v.nonEmpty('name at least one'))
 const parameterSchema = v.lazy((parameter) => {
   if ('choices' in Object(parameter)) return v.strictObject({ ...common, choices })
-  if ('example' in Object(parameter)) return v.strictObject({ ...common, example: nonEmpty, mayBeList: flag })
+  if ('example' in Object(parameter))
+    return v.strictObject({ ...common, example: nonEmpty, mayBeList: flag, isMapping: flag })
   return v.pipe(
     v.strictObject({ ...common, min: whole, max: whole }),
     v.check(({ min, max }) => min <= max, 'min is above max'),

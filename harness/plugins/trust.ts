@@ -5,6 +5,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve, sep } from 'node:path'
 import { UsageError } from '../core/errors.ts'
+import { changeOf, commandOfChange } from '../core/faults/server-change.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import { codeNamedBy, type Demanding, demandsOf, toExecute, toRunInNode, toStart } from './demands.ts'
 import { listIn } from './plugin-files.ts'
@@ -47,7 +48,8 @@ export function requireTrustedCommands(
       if (action.do === 'steps') return action.bodies.flatMap(demandsIn)
       // Skip user-defined fault types, whose `command` parameter need not be a command to execute.
       if (action.do !== 'fault' || own.some(({ type }) => type === action.family)) return []
-      return 'command' in action.parameters ? toRunInNode(action.parameters['command']) : []
+      const command = action.parameters['command'] ?? commandOfChange(changeOf(action.parameters))
+      return command === undefined ? [] : toRunInNode(command)
     })
   const demands = [...new Set(demandsIn(body))].filter((demand) => !signedIn(directory).demands.includes(demand))
   if (demands.length > 0) throw notTrusted(directory, demands)

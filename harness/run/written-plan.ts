@@ -5,7 +5,7 @@ import { hold } from '../../nemesis/families/hold.ts'
 import { power } from '../../nemesis/families/power.ts'
 import { PLAN_TARGET } from '../../nemesis/interpreter/node-choice.ts'
 import { FILE_SYSTEM, fileSystemOfSeed } from '../contracts/file-system.ts'
-import { readAppliedDetail } from '../core/faults/applied-detail.ts'
+import { readAppliedDetail, TAKEN_OVER } from '../core/faults/applied-detail.ts'
 import { REAL_FILE_SYSTEMS } from '../core/faults/disk-faults.ts'
 import type { PlannedFault } from '../core/faults/fault.ts'
 import { FILE_CHANGES, type FilePoint, type HeldCall } from '../core/faults/file-points.ts'
@@ -257,7 +257,8 @@ function faultsOfMain(history: History): { readonly faults: readonly Ops[]; read
   for (const op of nemesisOps(history)) {
     if (isMain) mainNs = op.time
     if (isPhaseOp(op) && op.value.phase !== 'main') isMain = false
-    if (!isFaultOp(op)) continue
+    // In a replay, a heal would start the server once more before the step that takes it over.
+    if (!isFaultOp(op) || op.value.detail === TAKEN_OVER) continue
     const { fault, phase } = op.value
     const ops = faults.get(fault)
     if (phase === 'planned' && isMain) faults.set(fault, { planned: op })

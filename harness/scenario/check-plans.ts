@@ -100,7 +100,7 @@ export function rehearsePlans(
   const tried = (type: string) =>
     system.runtime === 'sim'
       ? refuseUnsimulated(family(type))
-      : noteMishaps(familyOn('containers', family(type)), mishaps)
+      : noteMishaps(familyOn('containers', family(type)), mishaps, run)
   const setting = {
     nodes: nodesOfScenario(scenario),
     instances: instancesOf(scenario),

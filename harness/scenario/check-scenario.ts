@@ -63,7 +63,7 @@ export function checkScenario(given: Scenario, parts: Parts, plans: readonly Fau
   const drawn = drawnFamilies(run)
   const rehearsed = rehearsePlans(run, plans)
   requireTimeFor(scenario, rehearsed)
-  checkUpgrade(scenario, system, [...drawn, ...rehearsed.families])
+  checkUpgrade(scenario, system, [...drawn, ...rehearsed.families], rehearsed.mishaps)
   checkStandIn(scenario)
   checkWorkload(run)
   retirementOf(run, [...drawn, ...rehearsed.families])

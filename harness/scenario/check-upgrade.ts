@@ -1,11 +1,12 @@
 /**
- * Checks that `--upgrade-to` and the nemesis `upgrade` are given together, and that ordeal can upgrade this cluster to
- * that version.
+ * Checks that `--upgrade-to` is given with the nemesis `upgrade` or a `restart` step, and that ordeal can upgrade this
+ * cluster to that version.
  */
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { requireVersion } from '../contracts/require-version.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
+import type { MishapStep } from '../core/faults/mishaps.ts'
 import type { Scenario } from '../core/scenario.ts'
 
 /** `families` are the fault families that the scenario requests. Throws UsageError UPGRADE or UNKNOWN_VERSION. */
@@ -13,6 +14,7 @@ export function checkUpgrade(
   { version, upgradeTo, attached }: Scenario,
   system: System,
   families: readonly FaultFamily[],
+  steps: readonly MishapStep[] = [],
 ): void {
   const isAsked = families.some(({ needs }) => needs.includes('version'))
   if (!isAsked && upgradeTo === undefined) return
@@ -29,12 +31,10 @@ export function checkUpgrade(
       `Name it with --upgrade-to: ${system.versions.filter((each) => each !== version).join(', ')}`,
     )
   requireVersion(system, upgradeTo)
-  if (!isAsked)
-    throw refusal('--upgrade-to has no effect without the nemesis upgrade', 'Add it: --nemesis upgrade,kill')
-  if (families.some(({ type }) => type === 'members'))
+  if (!isAsked && !steps.some((step) => step.do === 'configure' && step.change.version === upgradeTo))
     throw refusal(
-      'the nemeses upgrade and members exclude each other',
-      'Use two runs. A cluster such as etcd completes an upgrade when it removes its last old member, which then cannot join again.',
+      '--upgrade-to has no effect without the nemesis upgrade or a restart on that version',
+      'Add it: --nemesis upgrade,kill',
     )
 }
 

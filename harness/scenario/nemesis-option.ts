@@ -106,7 +106,8 @@ function planHintFor({ type, needs }: FaultFamily): string {
   if (needs.includes('lines')) return hint(`when: { log: leader }, ${type}: it`, 'plans.md')
   if (needs.includes('disk')) return hint(`when: { file: "*", call: sync }, ${type}: it`, 'plans.md')
   if (needs.includes('requests')) return hint(`at: 5s, ${type}: ${APP}`, 'services.md')
-  return hint(`at: 5s, ${type}: one`, 'mishaps.md')
+  const drawn = needs.includes('server') ? ' For random restarts, take graceful-stop, kill or rolling-restart.' : ''
+  return hint(`at: 5s, ${type}: one`, 'mishaps.md') + drawn
 }
 
 /** Parses a family with its target. The error for an unknown name also offers the names of the shipped plans. */

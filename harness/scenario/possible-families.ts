@@ -152,7 +152,7 @@ function refusedIfAttached(family: FaultFamily, system: System, isRunning: boole
 }
 
 export function isAdministration({ needs }: Pick<FaultFamily, 'needs'>): boolean {
-  return needs.includes('admin') || needs.includes('version')
+  return needs.some((port) => port === 'admin' || port === 'version' || port === 'server')
 }
 
 const PROCESS_HINT: { readonly [port: string]: string } = { process: ' without --kill and --start' }
@@ -221,5 +221,5 @@ function portsOf(system: System, settings: Scenario['settings']): readonly PortN
   if (system.runtime === 'sim') return simPortNames(system)
   const ports = system.usesPeerProxy?.(settings) === true ? PROXIED_PORTS : CONTAINER_PORTS
   const hasMembers = system.membership !== undefined && system.hasMembership?.(settings) !== false
-  return ports.concat(hasMembers ? 'admin' : [], system.versioning === undefined ? [] : 'version')
+  return ports.concat('server', hasMembers ? 'admin' : [], system.versioning === undefined ? [] : 'version')
 }

@@ -18,6 +18,8 @@ export type FaultGroup = 'crash' | 'partition' | 'bad-links' | 'clients' | 'slow
 export type PlanFamily = Omit<BuiltInFamily, 'group'> & {
   /** The fault acts on the call that its step's trigger holds, so the interpreter gives it the number of that trap. */
   readonly failsHeldCall?: true
+  /** The fault also starts a server that an earlier step has stopped, so it ends that step's fault on its nodes. */
+  readonly takesOver?: true
 }
 
 export type BuiltInFamily = FaultFamily & {

@@ -26,6 +26,7 @@ export const DISK_FAULT = {
 const PARAMETERS = {
   mishap: { choices: MISHAPS, help: 'Each fsync is slow, or the next one fails. The others need containers.' },
   delayUs: { min: 1, max: 60_000_000, help: 'The delay that is added to each slow call.' },
+  sharePpm: { min: 1, max: 1_000_000, needsRealFiles: true, help: 'The fault hits a random share of the calls.' },
   ...FILES,
 }
 
@@ -70,7 +71,8 @@ function isFailure(mishap: unknown): mishap is `fail-${string}` {
 
 function stepOf({ id, fault, hit }: AppliedFault): PortStep {
   const mishap = readParameter(fault, PARAMETERS, 'mishap')
-  const place = { fault: id, nodes: hit, ...filesOf(fault) }
+  const share = 'sharePpm' in fault.parameters && { sharePpm: readParameter(fault, PARAMETERS, 'sharePpm') }
+  const place = { fault: id, nodes: hit, ...filesOf(fault), ...share }
   if (isFailure(mishap)) {
     refuseIdle(fault, 'delayUs', `with the mishap ${mishap}`)
     return { port: 'disk', do: mishap, ...place }

@@ -16,7 +16,7 @@ const NAME = { name: { example: 'epmd', isRequired: true, help: 'The name that `
 
 export const exec: PlanFamily = {
   type: 'exec',
-  summary: 'runs a command in the containers of servers, which must exit with 0',
+  summary: 'runs a command, which must exit with 0, in the containers of servers or on the data of stopped ones',
   sentence: 'A command ran on {nodes}',
   needs: ['inside'],
   targets: TARGETS,

@@ -6,6 +6,7 @@ import type { AppliedFault, FaultFamily } from '../../harness/contracts/nemesis.
 import { whySimulatorLacks } from '../../harness/core/faults/disk-faults.ts'
 import type { Fault } from '../../harness/core/faults/fault.ts'
 import { declaredParameters, readParameter } from '../../harness/core/plan/declaration.ts'
+import { shortName } from '../../harness/core/plan/quantity.ts'
 import type { Random } from '../../harness/core/random.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 
@@ -30,7 +31,7 @@ export function whyNeverSimulated(family: Family): string | undefined {
 export function whyNotSimulated(family: Family, applied: AppliedFault): string | undefined {
   const steps = family.apply(applied).filter((step) => 'port' in step && step.port === 'disk')
   const ignored = Object.keys(applied.fault.parameters).find((name) => declaredParameters(family)[name]?.needsRealFiles)
-  if (ignored !== undefined) return `'${ignored}' needs real files, which simulated nodes do not have`
+  if (ignored !== undefined) return `'${shortName(ignored)}' needs real files, which simulated nodes do not have`
   return steps.map(whySimulatorLacks).find((why) => why !== undefined)
 }
 

@@ -4,6 +4,7 @@
  */
 import type { AppliedFault, FaultFamily, FaultStep } from '../../harness/contracts/nemesis.ts'
 import { nodesHit } from '../../harness/contracts/nodes-hit.ts'
+import { TAKEN_OVER } from '../../harness/core/faults/applied-detail.ts'
 import type { HeldCall } from '../../harness/core/faults/file-points.ts'
 import type { HeldLine } from '../../harness/core/faults/held-lines.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -110,7 +111,8 @@ export class PlanFaults {
   /** Waits until process faults and holds on these nodes are verified, since a kill would make the verification of a pause fail. */
   *awaitProcesses(family: Pick<FaultFamily, 'needs'>, nodes: readonly string[]): Task {
     const isInTheWay = (other: ActiveFault): boolean =>
-      other.state === 'measuring' &&
+      // Only a fault that is in force can be taken over.
+      ('takesOver' in family ? isBusy(other) : other.state === 'measuring') &&
       other.family.needs.some((port) => port === 'process' || port === 'lines') &&
       other.hit.some((node) => nodes.includes(node))
     if (family.needs.includes('process')) yield* this.#bell.until(() => !this.active.some(isInTheWay))
@@ -137,6 +139,7 @@ export class PlanFaults {
     this.#active.add(fault)
     this.injected.push(fault)
     yield recordOf(label, 'planned', [], applied.fault.parameters)
+    if ('takesOver' in family) yield* this.#takeOver(hit)
     const applying = this.#apply(fault, steps, order)
     // An upgrade is slow although `takesTime` does not say so, because its only step replaces a container.
     if (background !== undefined && (takesTime(steps) || family.needs.includes('version'))) background.spawn(applying)
@@ -179,7 +182,7 @@ export class PlanFaults {
    * fault's start, so one slow step does not shift the rest.
    */
   *flap(fault: ActiveFault, flapNs: number, endNs: number, isOver: () => boolean): Task {
-    const { family, applied, origin, text } = fault
+    const { family, origin, text } = fault
     const hasEnded = (): boolean => isOver() || fault.isHealDue === true || this.#host.nowNs() >= endNs
     const flaps: Flaps = { count: 1, confirmed: 0 }
     const measuring = new TaskGroup(this.#host)
@@ -194,7 +197,7 @@ export class PlanFaults {
       if (isOnTime) isOnTime = this.#log.checkTime(origin, `a flap of '${text}'`, this.#host.nowNs(), dueNs)
       const isOn = turn % 2 === 0
       fault.state = 'acting'
-      yield* this.#perform(fault, isOn ? family.apply(applied) : family.heal(applied))
+      yield* this.#perform(fault, isOn ? family.apply(fault.applied) : family.heal(fault.applied))
       this.#set(fault, 'steady')
       flaps.count += Number(isOn)
       if (isOn && measuring.isIdle) measuring.spawn(this.#countFlap(fault, flaps))
@@ -255,13 +258,11 @@ export class PlanFaults {
     })
   }
 
-  /** Records that a script's command has ended the fault on these nodes. The fault stays in force on its other nodes. */
+  /** Records that a script's command has ended the fault on these nodes. */
   *release(fault: ActiveFault, nodes: readonly string[]): Task {
-    const { origin, label, applied } = fault
+    const { origin, label } = fault
     const nowNs = this.#host.nowNs()
-    fault.hit = fault.hit.filter((node) => !nodes.includes(node))
-    fault.applied = { ...applied, hit: fault.hit }
-    if (fault.hit.length === 0) fault.isHealDue = true
+    this.#narrow(fault, nodes)
     yield recordOf(label, 'healed', nodes)
     this.#log.add(origin, {
       did: 'heal',
@@ -272,7 +273,31 @@ export class PlanFaults {
       beganNs: nowNs,
       doneNs: nowNs,
     })
-    if (fault.hit.length > 0) return
+    if (fault.hit.length === 0) this.#forget(fault)
+  }
+
+  /** Ends the faults that only keep these nodes down, without starting the nodes. */
+  *#takeOver(nodes: readonly string[]): Task {
+    for (const other of this.active.filter(({ state }) => state === 'steady')) {
+      const common = other.hit.filter((node) => nodes.includes(node))
+      const heals = other.family.heal(other.applied)
+      if (common.length === 0 || heals.length === 0 || heals.some((step) => step.do !== 'start')) continue
+      this.#narrow(other, common)
+      // The readers of a history take a fault as over once it has a heal.
+      if (other.hit.length > 0) continue
+      yield recordOf(other.label, 'healed', common, TAKEN_OVER)
+      this.#forget(other)
+    }
+  }
+
+  /** The fault stays in force on its other nodes. */
+  #narrow(fault: ActiveFault, nodes: readonly string[]): void {
+    fault.hit = fault.hit.filter((node) => !nodes.includes(node))
+    fault.applied = { ...fault.applied, hit: fault.hit }
+    if (fault.hit.length === 0) fault.isHealDue = true
+  }
+
+  #forget(fault: ActiveFault): void {
     this.#active.delete(fault)
     this.#set(fault, 'healed')
   }

@@ -3,7 +3,15 @@ import { dependsOnLeader, type PlannedFault } from '../../harness/core/faults/fa
 import { nodeCalled } from '../../harness/core/node-names.ts'
 import { IT, NODE_WORDS, type NodeChoice } from '../../harness/core/plan/step.ts'
 import type { Random } from '../../harness/core/random.ts'
-import { nodesLedBy, nodesNamed, nodesWithRole, quorumGroups, type Roles, roleNames } from '../../harness/core/roles.ts'
+import {
+  nodesLedBy,
+  nodesNamed,
+  nodesOfKind,
+  nodesWithRole,
+  quorumGroups,
+  type Roles,
+  roleNames,
+} from '../../harness/core/roles.ts'
 import { instancesNamed } from '../../harness/core/service.ts'
 import { Mistake, unknownWord } from './mistake.ts'
 
@@ -130,6 +138,8 @@ function poolOf(word: string, context: ChoiceContext): Pool {
       return { among: nodes, count: 'all' }
   }
   if (roleNames(roles).includes(word)) return { among: nodesWithRole(every, roles, word), count: 1 }
+  const ofKind = nodesOfKindNamed(every, roles, word)
+  if (ofKind !== undefined) return { among: ofKind, count: word.endsWith('s') ? 'all' : 1 }
   if (word === IT)
     throw new Mistake("'it' names the node at which a trigger fired, but no trigger comes before it", 'Add `when`.')
   const needed = Number(/^n(\d)$/.exec(word)?.[1])
@@ -139,6 +149,22 @@ function poolOf(word: string, context: ChoiceContext): Pool {
       `Give --nodes ${needed}, or write \`nodes: ${needed}\` at the top of the plan.`,
     )
   throw unknownWord('node', word, [...names.keys(), ...every, ...instances, ...roleNames(roles), ...NODE_WORDS])
+}
+
+/** Ordeal recognises the controllers of a compose file by their settings, whatever their services are called. */
+function nodesOfKindNamed(
+  nodes: readonly string[],
+  roles: Roles | undefined,
+  word: string,
+): readonly string[] | undefined {
+  const controllers = nodesOfKind(nodes, roles, 'controller')
+  if (/^(server|broker)s?$/.test(word)) return nodesOfKind(nodes, roles)
+  if (!/^controllers?$/.test(word)) return undefined
+  if (controllers.length > 0) return controllers
+  throw new Mistake(
+    'no node of this cluster is only a controller',
+    'Name the nodes, or use a compose file that has such nodes.',
+  )
 }
 
 function draw(

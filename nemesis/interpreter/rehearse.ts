@@ -104,7 +104,7 @@ const STEP_DOWN_NS = 1_000_000_000
 
 /** In a dry run these faults depose the leader, so that the printed timeline resembles a real one. */
 const DEPOSING = /^(kill|pause|power|partition|wipe|restore)$/
-const STOPPING = /^(kill|power|graceful-stop|wipe|restore)$/
+const STOPPING = /^(kill|power|graceful-stop|restart|wipe|restore)$/
 
 function familyOrNone({ family }: RehearsalSetting, type: string, isNeeded = false): FaultFamily | undefined {
   try {

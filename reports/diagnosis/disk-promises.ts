@@ -5,6 +5,7 @@ import { testedCount } from '../../harness/core/roles.ts'
 import { declaredFor } from '../declared.ts'
 import { DISK_FAMILIES, lostDataSentence } from '../disk-sentences.ts'
 import { listed } from '../format.ts'
+import { givenUpBySteps } from '../given-up.ts'
 import { familyIn } from '../suspects/fault-steps.ts'
 import { type FindingPeriod, faultsUntil } from '../suspects/suspect-faults.ts'
 import { blamedRows, canExplain, type SettingEffect, settingSentences } from './setting-sentences.ts'
@@ -22,7 +23,8 @@ export type Unpromised = { readonly sentences: readonly string[]; readonly rows:
 export function diskPromises(record: RunRecord, violation?: SettingEffect): readonly DiskPromise[] {
   const sentence = lostDataSentence(record, violation?.faults)
   const citation = 'Ongaro & Ousterhout 2014, Figure 2, "Persistent state on all servers"'
-  return [...(sentence === undefined ? [] : [{ sentence, citation }]), ...listedPromises(record, violation)]
+  const lostData = sentence === undefined ? [] : [{ sentence, citation }]
+  return [...(violation ? [] : givenUpBySteps(record)), ...lostData, ...listedPromises(record, violation)]
 }
 
 function listedPromises(record: RunRecord, violation: SettingEffect | undefined): readonly DiskPromise[] {
@@ -51,7 +53,7 @@ function rowSentence(system: string, family: string, row: PromiseRow): string {
 }
 
 /**
- * Returns the guarantees that the settings give up, and at most one that a disk fault voids. All faults before the violation count,
+ * Returns the guarantees that the settings or steps give up, and at most one that a disk fault voids. All faults before the violation count,
  * except a disk fault that had ended before the period and is within the promises: it cannot have dropped a later write.
  */
 export function unpromised(record: RunRecord, period: FindingPeriod, anomaly: string, needsFault = false): Unpromised {
@@ -59,16 +61,15 @@ export function unpromised(record: RunRecord, period: FindingPeriod, anomaly: st
     ({ summary: { type }, endNs = 0 }) =>
       endNs >= period.fromNs || !DISK_FAMILIES.includes(type) || familyIn(record, type)?.beyondPromises === true,
   )
-  const faults = familiesOf(
-    record,
-    earlier.map(({ summary }) => summary),
-  )
+  const summaries = earlier.map(({ summary }) => summary)
+  const faults = familiesOf(record, summaries)
+  const ofSteps = givenUpBySteps(record, summaries).map(({ sentence }) => sentence)
   // If the promised isolation level was violated, it is no explanation that the settings give up a stronger level.
   const violation = { anomaly, ...faults, needsFault }
   const sentences = settingSentences(record.scenario, violation, record.declared)
   const rows = blamedRows(record.scenario, violation, record.declared)
   const ofDisk = diskPromises(record, violation).find(({ row }) => !row || row.guarantee !== rows[0]?.guarantee)
-  return { sentences: sentences.concat(ofDisk?.sentence ?? []), rows: rows.concat(ofDisk?.row ?? []) }
+  return { sentences: sentences.concat(ofSteps, ofDisk?.sentence ?? []), rows: rows.concat(ofDisk?.row ?? []) }
 }
 
 function familiesOf(

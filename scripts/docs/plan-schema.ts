@@ -101,6 +101,8 @@ function triggerSchema(): Schema {
 /** Returns the schemas of a parameter's values without a unit. `drawn` has 0 if runs write that for a parameter that a fault does not use. */
 function valueSchemas(parameter: Parameter, drawn: readonly unknown[] = []): readonly Schema[] {
   if ('choices' in parameter) return [{ enum: parameter.choices }]
+  if ('example' in parameter && parameter.isMapping)
+    return [{ type: 'object', additionalProperties: { type: ['string', 'number', 'boolean'] } }]
   if ('example' in parameter) return [GLOB, ...(parameter.mayBeList ? [{ type: 'array', minItems: 1 }] : [])]
   return [
     {

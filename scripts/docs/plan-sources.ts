@@ -127,6 +127,7 @@ function parametersType(parameters: DeclaredParameters): string {
 function valueType(parameter: Parameter): string {
   if ('choices' in parameter) return parameter.choices.map(literal).join(' | ').replace('false | true', 'boolean')
   if ('min' in parameter) return 'number'
+  if (parameter.isMapping) return '{ readonly [name: string]: string | number | boolean }'
   return parameter.mayBeList ? 'string | readonly string[]' : 'string'
 }
 

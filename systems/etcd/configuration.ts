@@ -35,7 +35,7 @@ function spell(key: string, value: string): readonly [string, string] {
 
 const RULES: readonly ConfigRule[] = [
   rule('refused', 'server', 'config-file', 'etcd would then read only that file, so give that one to --server-config'),
-  owned('name *-dir *-urls initial-cluster* discovery* force-new-cluster proxy* cors host-whitelist'),
+  owned('name *-dir *-urls discovery* proxy* cors host-whitelist'),
   rule(
     'replaced',
     'server',
@@ -53,6 +53,9 @@ const RULES: readonly ConfigRule[] = [
   access('user password cacert cert key endpoints insecure-* discovery-*'),
   allBut('client', 'consistency'),
 ]
+
+/** An operator may give these to one server for one start. */
+const OF_BOOTSTRAP = owned('initial-cluster* force-new-cluster')
 
 const NO_FSYNC = 'unsafe-no-fsync'
 const OF_ETCDCTL = /^etcdctl\.|^-*(consistency|cacert|endpoints|insecure-.*|(dial|command)-timeout)$/
@@ -85,7 +88,7 @@ export const configuration: Configurable = {
     },
     client,
   },
-  rules: () => RULES,
+  rules: ({ isRestart }) => (isRestart ? RULES : [OF_BOOTSTRAP, ...RULES]),
   aliases: [
     ...OF_SERVERS,
     { setting: 'reads', keys: ['client.consistency'], values: { l: 'linearizable', s: 'serializable' } },

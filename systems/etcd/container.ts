@@ -39,7 +39,8 @@ export function container(layout: ClusterLayout, node: NodeAddress): ContainerSp
       '--max-wals=0',
       '--log-level=info',
       ...spelledFlags(layout.settings, layout.version),
-    ],
+      // etcd exits if a flag and a variable give the same setting.
+    ].filter((word) => !(`server.${/^--([^=]*)/.exec(word)?.[1]}` in layout.settings)),
     environment: {
       ...usersVariables(layout.settings),
       // An environment variable is used because etcd ignores unknown ones. The flag was removed between two builds of 3.8.0-alpha.0.

@@ -6,6 +6,7 @@
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { ElectionFacts } from '../../harness/core/election.ts'
+import type { UnsafeStep } from '../../harness/core/results/declared.ts'
 import { DAMAGE_FAULTS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 
 const API_GUARANTEES = 'etcd.io/docs/v3.6/learning/api_guarantees'
@@ -178,5 +179,23 @@ export const promises: readonly PromiseRow[] = [
     faults: FAULTS,
     promised: 'promised',
     citation: `${FAILURES}: the majority side stays available; no writes while a leader is elected`,
+  },
+]
+
+export const unsafeSteps: readonly UnsafeStep[] = [
+  {
+    pattern: 'force.new.cluster(?!=false)',
+    effect: 'a forced new cluster keeps only what that member knows to be committed',
+    citation: 'etcd, server/etcdserver/bootstrap.go, on ForceNewCluster',
+  },
+  {
+    pattern: 'snapshot restore',
+    effect: 'a cluster that is restored from a snapshot lacks all later writes',
+    citation: 'etcd.io/docs/latest/op-guide/recovery',
+  },
+  {
+    pattern: 'fsync=off|unsafe.no.fsync(?!=false)',
+    effect: 'without fsync, a member loses acknowledged writes when it loses power',
+    citation: 'etcd --help, on --unsafe-no-fsync',
   },
 ]

@@ -15,7 +15,7 @@ import { knownBugs } from './known-bugs.ts'
 import { etcdMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
-import { election, promises } from './promises.ts'
+import { election, promises, unsafeSteps } from './promises.ts'
 import { refuses } from './refusals.ts'
 import { explore } from './variations.ts'
 import { etcdRaftLog } from './wal/read-wal.ts'
@@ -50,6 +50,7 @@ export const etcd: ContainerSystem = {
   options,
   configuration,
   promises,
+  unsafeSteps,
   knownBugs,
   // A joining member gives up with a fatal line if it reaches no peer, or only one that lags. It is then started again.
   logs: { ignore: ['cannot fetch cluster info from peer urls', 'member count is unequal'] },

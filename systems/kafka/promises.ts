@@ -6,6 +6,7 @@
 
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
+import type { UnsafeStep } from '../../harness/core/results/declared.ts'
 import { DAMAGE_FAULTS, QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { COMPACTED_LOG, shortDeleteRetention } from './compaction.ts'
 import * as exposures from './exposures.ts'
@@ -245,3 +246,11 @@ function shortRetentions(inForce: Settings): readonly PromiseRow[] {
         'kafka.apache.org/documentation, "Topic Configs": old segments are discarded, whether they were read or not',
     }))
 }
+
+export const unsafeSteps: readonly UnsafeStep[] = [
+  {
+    pattern: 'unclean-election=on|unclean.leader.election.enable=true|election-type.unclean',
+    effect: 'an unclean election makes a leader of a replica that may lack acknowledged records',
+    citation: 'kafka.apache.org/documentation, "Design", "Unclean leader election: What if they all die?"',
+  },
+]

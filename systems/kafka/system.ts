@@ -19,7 +19,7 @@ import { knownBugs } from './known-bugs.ts'
 import { kafkaMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
-import { promises } from './promises.ts'
+import { promises, unsafeSteps } from './promises.ts'
 import { removals } from './retention.ts'
 import { isServer } from './server-files.ts'
 import { kafkaServices } from './service/support.ts'
@@ -77,6 +77,7 @@ export const kafka: ContainerSystem = {
   options,
   configuration,
   promises,
+  unsafeSteps,
   knownBugs,
   logNoun: 'topic',
   objectKinds: [{ kind: 'topic', keeps: 'message', mayUseFormerLife: true }],

@@ -6,7 +6,7 @@
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { settingsOf } from '../../harness/core/configuration.ts'
-import type { Exposure } from '../../harness/core/results/declared.ts'
+import type { Exposure, UnsafeStep } from '../../harness/core/results/declared.ts'
 import {
   DAMAGE_FAULTS,
   DATA_LOSSES,
@@ -270,3 +270,21 @@ function limitExposure(key: string, limit: number): Exposure {
     ...((key === 'x-message-ttl' || key === 'x-expires') && { safeValue: `queue.${key}=86400000` }),
   }
 }
+
+export const unsafeSteps: readonly UnsafeStep[] = [
+  {
+    pattern: 'force_boot',
+    effect: 'a node that is forced to boot lacks what the cluster did after that node had stopped',
+    citation: 'rabbitmqctl(8), force_boot',
+  },
+  {
+    pattern: 'rabbitmqctl.* (force_)?reset\\b',
+    effect: 'a reset deletes all data of the node',
+    citation: 'rabbitmqctl(8), reset',
+  },
+  {
+    pattern: 'force_\\w*shrink_member_to_current_member',
+    effect: 'a queue that is forced to shrink keeps only the messages of that member',
+    citation: 'RabbitMQ, deps/rabbit/src/rabbit_quorum_queue.erl',
+  },
+]

@@ -16,7 +16,7 @@ import { bindingsMayLag } from './metadata.ts'
 import { rabbitmqMoments } from './moments.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
-import { promises } from './promises.ts'
+import { promises, unsafeSteps } from './promises.ts'
 import { raLog } from './ra/read-log.ts'
 import { refuses } from './refusals.ts'
 import { rabbitmqServices } from './service/support.ts'
@@ -42,6 +42,7 @@ export const rabbitmq: ContainerSystem = {
   options,
   configuration,
   promises,
+  unsafeSteps,
   logNoun: 'stream',
   objectKinds,
   knownBugs,

@@ -38,6 +38,9 @@ describe('a mishap in the simulator', () => {
     writeText('plan.yaml', '[{ at: 1s, exec: n1, command: ls }]')
     keepPlanDigest({ directory: folder, writeText })
     await expect(failed()).rejects.toMatchObject({ facts: { demands: ['run the command "ls" in a node'] } })
+    writeText('plan.yaml', '[{ at: 1s, restart: n1, env: { LD_PRELOAD: x } }]')
+    keepPlanDigest({ directory: folder, writeText })
+    await expect(failed()).rejects.toMatchObject({ facts: { demands: [expect.stringContaining('LD_PRELOAD=x')] } })
   })
 
   it('is a verb of TypeScript plans, and is repeated by the plan that its run writes', async () => {
@@ -121,6 +124,15 @@ it.each([
   ['[{ kill-process: n1 }]', ETCD, /needs 'name'/],
   ['[{ exec: n1, command: [etcdctl, --password, hunter2] }]', ETCD, /^(?!.*hunter2).*seems to contain a password/s],
   ['[{ exec: n1, command: "login {secret:NOT_SET}" }]', ETCD, /Set the environment variable NOT_SET/],
+  ['[{ restart: n1 }]', [], /simulated nodes do not support/],
+  ['[{ restart: n1, set: fsync=off }]', ETCD, /needs 'set' to be a mapping such as/],
+  ['[{ restart: n1, set: { fsync: of } }]', ETCD, /unknown value of setting 'fsync'/],
+  ['[{ restart: n1, set: { reads: serializable } }]', ETCD, /does not change how a server of etcd starts/],
+  ['[{ restart: n1, set: { server.data-dir: /x } }]', ETCD, /ordeal chooses addresses/],
+  ['[{ restart: n1, version: 3.7.4 }]', ETCD, /Give --upgrade-to 3.7.4/],
+  ['[{ restart: n1, args: [--password, hunter2] }]', ETCD, /^(?!.*hunter2).*seems to contain a password/s],
+  ['[{ kill: controller }]', ETCD, /no node of this cluster is only a controller/],
+  ['[{ disk: n1, share: 10% }]', [], /needs real files/],
   ['[{ wipe: one }]', ATTACHED, /'wipe' is not possible/],
   ['[{ exec: one, command: ls }]', ATTACHED, /'exec' is not possible/],
 ])('%s is refused before the start with %j', async (plan, args, message) => {

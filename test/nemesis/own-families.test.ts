@@ -21,7 +21,7 @@ describe('the steps of a fault family', () => {
     const takes = ({ family, applied }) => family.apply(applied).some((step) => `${step.port} ${step.do}` === kind)
     const families = [
       ...BUILT_IN_FAMILIES,
-      ...MISHAPS.filter(({ needs }) => needs.includes('data') || needs.includes('disk')),
+      ...MISHAPS.filter(({ needs }) => needs.some((port) => ['data', 'disk', 'server'].includes(port))),
     ]
     expect(families.filter((family) => faultsOf(family).every(takes)).map(({ type }) => type)).toEqual(listed)
   })

@@ -83,8 +83,8 @@ describe('the table of clusters', needs(COMPOSE), () => {
     expect(found).toEqual(ROWS.map(([head, ...cells]) => [head, cells[KINDS.indexOf(kind)]]))
   })
 
-  it('gives a compose file every fault of a defined system', () => {
-    expect(familiesOn('compose file')).toEqual(familiesOn('defined'))
+  it('gives a compose file every fault of a defined system but `restart`', () => {
+    expect(familiesOn('compose file')).toEqual(familiesOn('defined').filter((type) => type !== 'restart'))
     expect(familiesOn('compose file')).toEqual(expect.arrayContaining(['power', 'graceful-stop']))
   })
 })

@@ -3,6 +3,9 @@ import type { Json } from '../json.ts'
 import { type HeldCall, isHeldCall } from './file-points.ts'
 import { type HeldLine, isHeldLine } from './held-lines.ts'
 
+/** The detail of a `healed` op if a later step has taken the stopped servers over, and will start them itself. */
+export const TAKEN_OVER = 'taken over'
+
 export type AppliedDetail = {
   /** When injection began, for a fault that waits between its actions. The history's `applied` op marks only the end of injection. */
   readonly beganNs?: number

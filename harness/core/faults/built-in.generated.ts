@@ -6,7 +6,7 @@ export const FAMILY_VERBS: readonly string[] = [
   'client-cut', 'client-stall', 'client-reset', 'cpu', 'packet', 'netem', 'rate', 'clock', 'clock-jump', 'wall-jump', 'wall-drift', 'wall-strobe',
   'disk', 'transfer', 'members', 'lying-disk', 'bit-flip', 'upgrade', 'graceful-stop', 'full-disk', 'lost-reply', 'client-lag', 'wipe', 'backup',
   'restore', 'kill-process', 'exec', 'hold-outputs', 'hold-commits', 'cut-off', 'disconnect', 'fail-outputs', 'backlog', 'hold', 'hold-request',
-  'refuse-outputs', 'refuse-database', 'slow-connection', 'fail-call'
+  'refuse-outputs', 'refuse-database', 'slow-connection', 'fail-call', 'restart'
 ]
 
 /** The families that act on the links between nodes. */
@@ -16,7 +16,7 @@ export const ON_LINKS: readonly string[] = [
 
 /** For each kind of action, the built-in families whose faults always perform it. */
 export const FAMILIES_WITH_STEP = {
-  'process kill': ['kill', 'restart-storm', 'rolling-restart', 'graceful-stop', 'wipe', 'restore'],
+  'process kill': ['kill', 'restart-storm', 'rolling-restart', 'graceful-stop', 'wipe', 'restore', 'restart'],
   'process power': ['power'],
   'process pause': ['pause', 'backup'],
   'data wipe': ['wipe'],

@@ -35,6 +35,7 @@ type OnDisks = {
  * - `slow` makes each `call`, by default each sync, take `delayUs` longer. Among several faults the longest delay applies.
  * - `fail-sync` fails each node's next sync with EIO. As on Linux, a later sync does not make up for it.
  * - `fail-read` and `fail-write` fail every such call with EIO.
+ * - With `sharePpm`, these four hit a random share of the calls, for as long as the fault lasts.
  * - `fill` fails every call that needs more space with ENOSPC.
  * - `lie` acknowledges syncs without persisting anything.
  * - `flip` damages durable data. The simulator damages the last `records` records. A runtime with real files flips that many bits in one
@@ -48,8 +49,9 @@ type OnDisks = {
  * - `fail-call` answers the call that the trap holds with an error. A sync fails as with `fail-sync`.
  */
 export type DiskStep =
-  | (OnDisks & { readonly do: 'slow'; readonly delayUs: number; readonly call?: DiskCall })
-  | (OnDisks & { readonly do: 'fail-sync' | 'fail-read' | 'fail-write' | 'fill' | 'lie' })
+  | (OnDisks & { readonly do: 'slow'; readonly delayUs: number; readonly call?: DiskCall; readonly sharePpm?: number })
+  | (OnDisks & { readonly do: 'fail-sync' | 'fail-read' | 'fail-write'; readonly sharePpm?: number })
+  | (OnDisks & { readonly do: 'fill' | 'lie' })
   | (OnDisks & { readonly do: 'flip'; readonly records: number; readonly seed?: number })
   | (OnDisks & { readonly do: 'truncate'; readonly bytes: number; readonly seed?: number })
   | { readonly port: 'disk'; readonly do: 'reset'; readonly fault: number }

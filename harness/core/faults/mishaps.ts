@@ -1,6 +1,7 @@
 /** Defines faults that imitate operator errors, such as wiping data. Each acts once, and is verified by its result on each node. */
 import { listed } from '../listed.ts'
 import { type OwnFamilies, takesStep } from './conduct.ts'
+import type { ConfigureStep } from './server-change.ts'
 
 /**
  * `wipe` deletes the data of dead servers. `backup` copies the data of servers that are dead or paused, and `restore` replaces a dead
@@ -8,11 +9,11 @@ import { type OwnFamilies, takesStep } from './conduct.ts'
  */
 export type DataStep = OnNodes<'data'> & { readonly do: 'wipe' | 'backup' | 'restore'; readonly folder?: string }
 
-/** `run` runs a command in the server's container as the server's user. `kill-named` sends SIGKILL to processes by name. */
+/** `run` runs a command as the server's user, in its container or else on its data. `kill-named` sends SIGKILL to processes by name. */
 export type InsideStep = OnNodes<'inside'> &
   ({ readonly do: 'run'; readonly command: readonly string[] } | { readonly do: 'kill-named'; readonly name: string })
 
-export type MishapStep = DataStep | InsideStep
+export type MishapStep = DataStep | InsideStep | ConfigureStep
 
 /** Why a fault such as a data wipe can never work on a node, and what the user can do about it. */
 export type Obstacle = { readonly why: string; readonly hint: string }

@@ -4,7 +4,7 @@ import type { Fault } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import { quantityText, shortName, unitOf } from './quantity.ts'
 
-/** A parameter is a whole number in a range, one of some choices, or any text, of which it gives an example. */
+/** A parameter is a whole number in a range, one of some choices, or any text or mapping, of which it gives an example. */
 export type Parameter = {
   /** A sentence that says what the parameter does. */
   readonly help: string
@@ -15,7 +15,7 @@ export type Parameter = {
 } & (
   | { readonly min: number; readonly max: number }
   | { readonly choices: readonly (string | number | boolean)[] }
-  | { readonly example: string; readonly mayBeList?: boolean }
+  | { readonly example: string; readonly mayBeList?: boolean; readonly isMapping?: boolean }
 )
 
 /** The end of a name is the unit of a number and of its range: `Ms`, `Us`, `Ns`, `Ppm` or `Percent`. */
@@ -27,7 +27,11 @@ type ValueOf<P> = P extends { choices: readonly (infer Choice)[] }
   : P extends { min: number }
     ? number
     : Text<P>
-type Text<P> = P extends { mayBeList: boolean } ? string | readonly string[] : string
+type Text<P> = P extends { isMapping: boolean }
+  ? { readonly [name: string]: string | number | boolean }
+  : P extends { mayBeList: boolean }
+    ? string | readonly string[]
+    : string
 
 /**
  * A user's family may keep data of its own under `parameters`. Any value fits this type, but unlike with `unknown`, the compiler
@@ -50,13 +54,19 @@ export function isValid(parameter: Parameter, value: Json | undefined): boolean 
   if ('choices' in parameter) return parameter.choices.some((choice) => choice === value)
   if ('min' in parameter)
     return Number.isInteger(value) && Number(value) >= parameter.min && Number(value) <= parameter.max
+  if (parameter.isMapping) return isMapping(value) && Object.values(value).every((each) => typeof each !== 'object')
   if (!Array.isArray(value)) return typeof value === 'string' && value !== ''
   return parameter.mayBeList === true && value.length > 0 && value.every((word) => typeof word !== 'object')
+}
+
+export function isMapping(value: Json | undefined): value is { readonly [name: string]: Json } {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Describes the valid values as a plan gives them, such as 'from 20ms to 60s'. */
 export function validValuesText(name: string, parameter: Parameter): string {
   if ('choices' in parameter) return `one of ${parameter.choices.map((each) => quantityText(name, each)).join(', ')}`
+  if ('example' in parameter && parameter.isMapping) return `a mapping such as { ${parameter.example} }`
   if ('example' in parameter) return `a text such as '${parameter.example}'${parameter.mayBeList ? ', or a list' : ''}`
   const range = `from ${quantityText(name, parameter.min)} to ${quantityText(name, parameter.max)}`
   return unitOf(name) === undefined ? `a whole number ${range}` : range

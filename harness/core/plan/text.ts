@@ -2,6 +2,7 @@
 import type { FileCall, FilePoint } from '../faults/file-points.ts'
 import type { Json } from '../json.ts'
 import { listed } from '../listed.ts'
+import { isMapping } from './declaration.ts'
 import { durationText, quantityText, shortName } from './quantity.ts'
 import type { Action, FileLine, NodeChoice, Trigger } from './step.ts'
 
@@ -66,7 +67,13 @@ function faultText({ family, nodes, parameters, hasSides }: Action & { readonly 
 }
 
 function parameterText([name, value]: readonly [string, Json]): string {
+  if (isMapping(value)) return `${name} ${assignmentsText(value)}`
   return `${typeof value === 'number' ? shortName(name) : name} ${quantityText(name, value)}`
+}
+
+/** Writes a parameter's value as on a command line, such as 'fsync=off heap=1g' or 'etcdctl defrag'. */
+export function assignmentsText(value: Json): string {
+  return (isMapping(value) ? Object.entries(value).map((pair) => pair.join('=')) : [value].flat()).join(' ')
 }
 
 function withText(parameters: readonly string[]): string {

@@ -169,7 +169,7 @@ const SYNONYMS = new Map(
   Object.entries({
     for: ['duration', 'lasting'],
     wait: ['sleep'],
-    heal: ['restart', 'start', 'resume', 'recover', 'restore'],
+    heal: ['start', 'resume', 'recover', 'restore'],
     kill: ['crash', 'stop'],
     times: ['repeat', 'count'],
     after: ['delay'],

@@ -63,6 +63,15 @@ export type Exposure = {
   readonly safeValue?: string
 }
 
+/** An operator's step that gives up a guarantee by design. */
+export type UnsafeStep = {
+  /** This regular expression finds the step by its command, settings, variables or arguments, whatever their case. */
+  readonly pattern: string
+  /** What the step does, as a clause that can follow a colon. */
+  readonly effect: string
+  readonly citation: string
+}
+
 /** The fields of a fault family that reports read. */
 export type DeclaredFamily = {
   readonly type: string
@@ -98,6 +107,7 @@ export type Declared = {
   readonly meanings: { readonly [assignment: string]: string }
   /** The promises that apply to these settings. They are absent if the system is unknown. */
   readonly promises?: readonly PromiseRow[]
+  readonly unsafeSteps?: readonly UnsafeStep[]
   readonly inForce?: AppliedSettings
   /** The timeouts that ordeal shortened, such as 'request.timeout.ms from 30 s to 1 s'. */
   readonly shortened?: readonly string[]

@@ -54,7 +54,8 @@ export function faultSummaries(history: History): readonly FaultSummary[] {
       fault,
       type: op.f,
       target,
-      nodes: nodes.length > 0 ? nodes : (known?.nodes ?? []),
+      // A fault may end on one of its nodes before the others.
+      nodes: known && (nodes.length === 0 || (phase === 'healed' && known.nodes.length > 0)) ? known.nodes : nodes,
       phases,
       detail: shownDetail,
       ...(phase === 'planned' && parametersOf(detail)),

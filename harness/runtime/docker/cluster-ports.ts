@@ -55,9 +55,11 @@ type Handler<Port extends PortName> = {
 
 /**
  * The implementation of each fault mechanism (port), or undefined if this cluster lacks it. admin/administrator.ts adds
- * `admin` and `version` later.
+ * `admin`, `version` and `server` later.
  */
-type Handlers = { readonly [Port in Exclude<PortOf<'containers'>, 'admin' | 'version'>]: Handler<Port> | undefined }
+type Handlers = {
+  readonly [Port in Exclude<PortOf<'containers'>, 'admin' | 'version' | 'server'>]: Handler<Port> | undefined
+}
 
 type Links = Handler<'links'> & {
   readonly grudges: Grudges

@@ -42,6 +42,8 @@ export type NodeSetting = {
   /** The resource limits of each server. */
   readonly limits: LimitsInForce
   readonly images: { readonly server: string; readonly helper: string }
+  /** These words follow the server's command line. */
+  readonly args?: readonly string[]
   /** The fault-injecting file systems that hold the nodes' data, if the run uses them. */
   readonly disks?: ClusterDisks | undefined
   /** Renews a node's clock helper. If this function is given, each server waits for that helper before it starts. */
@@ -148,10 +150,10 @@ async function commandOf(
   { name }: NodeAddress,
   { command }: ContainerSpec,
 ): Promise<readonly string[]> {
-  const { docker, images, followClock, launchers } = setting
-  if (followClock === undefined && launchers === undefined && command.length === 0) return command
+  const { docker, images, followClock, launchers, args = [] } = setting
+  if (followClock === undefined && launchers === undefined && command.length + args.length === 0) return command
   const gate = followClock ? [`${GATE_FOLDER}/ordeal-gate`] : []
-  const gated = [...gate, ...(await withProgram(docker.getImage(images.server), command))]
+  const gated = [...gate, ...(await withProgram(docker.getImage(images.server), command)), ...args]
   return launchers?.commandOf(name, gated) ?? gated
 }
 

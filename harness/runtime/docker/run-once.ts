@@ -43,7 +43,8 @@ export async function runOnce(docker: Docker, job: OneOffCommand): Promise<ExecR
   return withContainer(docker, 'command', options, (container) => runToEnd(container, job.deadlineMs))
 }
 
-async function runToEnd(container: Docker.Container, deadlineMs: number): Promise<ExecResult> {
+/** Starts a container that was only created, and kills it at the deadline. */
+export async function runToEnd(container: Docker.Container, deadlineMs: number): Promise<ExecResult> {
   const stream = await container.attach({ stream: true, stdout: true, stderr: true })
   await container.start()
   let isStopped = false

@@ -60,6 +60,14 @@ describeWithEngine('a faulty disk', () => {
     expect(await perl('tree()')).toBe('f=a')
   })
 
+  it('fails only a share of the calls', async () => {
+    const disk = await mount()
+    await disk.ask('fail', { fault: 1, calls: ['sync'], ppm: 250_000 })
+    await disk.perl(`$file = handle('f'); $file->sync for 1 .. 400`)
+    const [{ failed }] = await faultsOf(disk)
+    expect(Math.abs(failed - 100)).toBeLessThan(60) // That is seven standard deviations.
+  })
+
   it('acknowledges syncs without making anything durable while it lies', async () => {
     const disk = await mount()
     await disk.ask('lie', { fault: 7 })

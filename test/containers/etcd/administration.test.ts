@@ -82,4 +82,25 @@ describeWithEngine('administration of etcd', () => {
     await cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] })
     expect(await invoke('n2', 'read', null)).toMatchObject({ type: 'fail' })
   }, 180_000)
+
+  it("runs the vendor's tools on a running node and on a stopped one", async () => {
+    const commands = { n1: ['etcdctl', 'defrag'], n2: ['etcdutl', 'defrag', '--data-dir=/var/lib/etcd/data'] }
+    for (const [node, command] of Object.entries(commands)) {
+      const step = { port: 'inside', fault: 4, nodes: [node] } as const
+      await cluster.ports.perform({ ...step, do: 'run', command })
+      expect(await cluster.ports.measure(step)).toMatchObject({ holds: true })
+    }
+    await cluster.ports.perform({ port: 'process', do: 'start', nodes: ['n2'] })
+    await cluster.ready(60_000)
+  }, 180_000)
+
+  it('ends the run if a restarted server ignores a setting', async () => {
+    const change = { settings: { 'server.snapshot-cont': '5' }, environment: {}, args: [] }
+    await cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n1'] })
+    await cluster.ports.perform({ port: 'server', do: 'configure', fault: 5, nodes: ['n1'], change })
+    await cluster.ports.perform({ port: 'process', do: 'start', nodes: ['n1'] })
+    await expect
+      .poll(() => cluster.lost.reason?.message, { timeout: 20_000 })
+      .toMatch(/n1 did not apply server.snapshot-cont/)
+  }, 180_000)
 })

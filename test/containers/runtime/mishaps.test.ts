@@ -57,8 +57,23 @@ describeWithEngine('an operator’s mishap on containers', () => {
       detail: { n1: 'no process is named sleep, only: perl' },
     })
     await suffer('kill-process', { name: 'perl' }, async () =>
-      expect((await suffer('exec', { command: 'true' })).holds).toBe(false),
+      expect(await shell('true')).toBe('exit code 0 while the server was stopped'),
     )
     expect(await shell('true')).toBe('exit code 0')
+  })
+
+  it("runs a command on the data of a stopped server, with the server's variables and host name", async () => {
+    await suffer('kill', {}, () => shell('echo $ORDEAL_TEST_NODE $(cat /etc/hostname) >/data/repaired'))
+    expect(await shell('cat /data/repaired')).toBe('exit code 0: n1 n1')
+  })
+
+  it('restarts a server on its data with other variables and arguments, which last until the next restart', async () => {
+    const server = () => shell('echo $MODE $(tr "\\0" " " </proc/1/cmdline | tail -c 5) $(cat /data/kept)')
+    await shell('echo kept >/data/kept')
+    expect(await suffer('restart', { env: { MODE: 7 }, args: ['more'] })).toMatchObject({ holds: true })
+    await suffer('kill')
+    expect(await server()).toBe('exit code 0: 7 more kept')
+    await suffer('restart')
+    expect(await server()).toMatch(/^exit code 0: (?!7)(?!.*more).* kept$/)
   })
 })

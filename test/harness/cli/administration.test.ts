@@ -22,11 +22,14 @@ it.each<[ScenarioOptions, string]>([
   [{ upgradeTo: '9' }, "version of etcd: '9'"],
   [{ upgradeTo: '3.5.36' }, 'one minor version at a time'],
   [{ upgradeTo: '3.7.4', nemesis: 'kill' }, 'has no effect'],
-  [{ upgradeTo: '3.7.4', nemesis: 'upgrade,members' }, 'exclude each other'],
   [{ upgradeTo: '3.7.4', image: 'mine' }, 'in a named version'],
   [{ system: 'raft-kv' }, 'cannot upgrade raft-kv'],
 ])('refuses an upgrade with %j', (options, message) => {
   expect(() => scenario(options)).toThrow(message)
+})
+
+it('lets changes of members and an upgrade follow each other', () => {
+  expect(scenario({ upgradeTo: '3.7.4', nemesis: 'upgrade,members' }).nemeses).toHaveLength(2)
 })
 
 it('allows membership changes only on a cluster that ordeal starts itself', () => {

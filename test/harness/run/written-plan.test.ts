@@ -20,6 +20,12 @@ describe('the written plan of a run', () => {
     expect(planOf(BEGUN)).not.toContain('kill')
   })
 
+  it('does not heal a fault that a restart has taken over, since the server would start once too often', () => {
+    const healed = kill(9, 'healed', ['n2'])
+    const ops = [BEGUN[0], kill(8, 'applied', ['n2']), { ...healed, value: { ...healed.value, detail: 'taken over' } }]
+    expect(planOf([...ops, BEGUN[1]])).toContain('{ at: 8s, kill: n2 }')
+  })
+
   it.each([
     ['ends soon after the violation at which a real cluster stopped', { isReal: true, stopped: {} }, 13e9],
     ['keeps the whole time in the simulator, which meets the violation again', { stopped: {} }, 72e9],

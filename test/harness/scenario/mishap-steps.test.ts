@@ -15,7 +15,7 @@ function nodesOf(ran = []) {
   return NAMES.map((name) => ({
     name,
     server: {
-      inspect: async () => ({ Config: {}, Mounts: name === 'n3' ? Mounts : [] }),
+      inspect: async () => ({ State: { Running: true }, Config: {}, Mounts: name === 'n3' ? Mounts : [] }),
       exec: async ({ Cmd }) =>
         ran.push(Cmd) && { start: async () => [], inspect: async () => ({ ExitCode: name === 'n3' ? 0 : 127 }) },
     },
@@ -75,7 +75,7 @@ it.each([
 ])('a command in a container with %j gets the variables %j', async (Env, expected) => {
   const given = []
   const server = {
-    inspect: async () => ({ Config: { Env }, Mounts: [] }),
+    inspect: async () => ({ State: { Running: true }, Config: { Env }, Mounts: [] }),
     exec: async (options) => given.push(options.Env),
   }
   await new InsidePort([{ name: 'n1', server }]).perform({ do: 'run', nodes: ['n1'], command: ['rabbitmqctl'] })

@@ -127,8 +127,9 @@ describe('the faults `members` and `transfer`', () => {
   })
 
   it('do not make a cluster with streams wait for members', async () => {
-    const cluster = { nodes: [], ports: {} }
+    const cluster = { nodes: [], ports: { names: [] } }
     const started = { layout: { nodes: [], settings: { 'queue-type': 'stream' } }, nodes: [] }
-    expect(await new Administrator().administer(cluster, rabbitmq, started, undefined)).toBe(cluster)
+    const { ports } = await new Administrator().administer(cluster, rabbitmq, started, undefined)
+    expect(ports.names).not.toContain('admin')
   })
 })

@@ -7,20 +7,23 @@ import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.
 import { until } from '../../../contracts/until.ts'
 import { messageOf } from '../../../core/errors.ts'
 import { InTurn } from '../in-turn.ts'
+import type { MembersPort } from './members-port.ts'
 import type { NodeServers, Timing } from './servers.ts'
 
 export type VersionChange = { readonly from: string; readonly to: string }
+
+type Members = Pick<MembersPort, 'settle' | 'isRemoved'>
 
 export class VersionPort {
   readonly #nodes: readonly string[]
   readonly #cluster: Versioning
   readonly #servers: NodeServers
   readonly #timing: Timing
+  readonly #members: Members | undefined
+  readonly #firstVersion: string
   readonly #results = new Map<number, Measurement>()
   readonly #turns = new InTurn()
   #direction: VersionChange
-  /** The nodes that already run the target version, in the order of their restarts. */
-  #done: string[] = []
   /** The most recently restarted node, until it has reported its new version. */
   #unconfirmed: string | undefined
   /** A description of the features that the system enabled when it finalized the upgrade. */
@@ -32,7 +35,10 @@ export class VersionPort {
     cluster: Versioning,
     servers: NodeServers,
     timing: Timing,
+    members?: Members,
   ) {
+    this.#members = members
+    this.#firstVersion = direction.from
     this.#nodes = nodes
     this.#direction = direction
     this.#cluster = cluster
@@ -51,7 +57,19 @@ export class VersionPort {
     return this.#results.get(fault) ?? { holds: false, detail: 'not asked' }
   }
 
+  /** The nodes that already run the target version. A step `restart`, or a return as a new member, may have given it to them. */
+  get #done(): readonly string[] {
+    const versionOf = (node: string): string => this.#servers.changedVersion(node) ?? this.#firstVersion
+    return this.#nodes.filter((node) => versionOf(node) === this.#direction.to)
+  }
+
+  #isAway(node: string): boolean {
+    return this.#servers.isDown(node) || this.#members?.isRemoved(node) === true
+  }
+
   async #next(order: readonly string[]): Promise<Measurement> {
+    const unsettled = await this.#members?.settle(this.#timing.timeoutMs())
+    if (unsettled !== undefined) return { holds: false, detail: unsettled }
     // Confirm the previous restart first, so that a version that does not start cannot take down one node after
     // another.
     const unconfirmed = await this.#confirm()
@@ -60,9 +78,8 @@ export class VersionPort {
     const obstacle = await this.#prepare()
     if (obstacle !== undefined) return { holds: false, detail: obstacle }
     const { from, to } = this.#direction
-    for (const node of order.filter((each) => !this.#done.includes(each))) {
+    for (const node of order.filter((each) => !this.#done.includes(each) && !this.#isAway(each))) {
       if (!(await this.#servers.replace(node, { version: to, keepsData: true }))) continue
-      this.#done.push(node)
       this.#unconfirmed = node
       const error = await this.#confirm()
       const versions = Object.fromEntries(this.#nodes.map((each) => [each, this.#done.includes(each) ? to : from]))
@@ -86,21 +103,18 @@ export class VersionPort {
    * changed. Resolves with the reason if it fails, and otherwise with undefined.
    */
   async #prepare(): Promise<string | undefined> {
-    if (this.#done.length === this.#nodes.length) {
+    if (this.#done.length === this.#nodes.length)
       this.#direction = { from: this.#direction.to, to: this.#direction.from }
-      this.#done = []
-    }
     if (this.#done.length > 0) return undefined
     const { from, to } = this.#direction
-    if (this.#nodes.some((node) => this.#servers.isDown(node)))
-      return `the change to ${to} begins only when all nodes run`
+    if (this.#nodes.some((node) => this.#isAway(node))) return `the change to ${to} begins only when all nodes run`
     return this.#retry(() => this.#cluster.prepare(from, to))
   }
 
   async #confirm(): Promise<string | undefined> {
     const node = this.#unconfirmed
     if (node === undefined) return undefined
-    const { to } = this.#direction
+    const to = this.#servers.changedVersion(node)
     const error = await this.#retry(async () => {
       const version = await this.#cluster.versionOf(node)
       if (version !== to) throw new Error(`it reports ${version}`)

@@ -22,6 +22,7 @@ import { linksTag } from '../images/links-image.ts'
 import { Launchers } from '../lines/launchers.ts'
 import { saveContainerLog } from '../logs/container-logs.ts'
 import type { Sysctls } from '../node-container.ts'
+import { withStartsAfterCommands } from '../ports/command-order.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { requireRunName } from '../run-name.ts'
 import { runOnce } from '../run-once.ts'
@@ -227,7 +228,7 @@ class Project {
     }
     return {
       ...cluster,
-      ports: { ...cluster.ports, perform },
+      ports: withStartsAfterCommands({ ...cluster.ports, perform }),
       exitsAtStart: this.#exitsAtStart,
       lost: AbortSignal.any([this.#died.signal, cluster.lost ?? []].flat()),
       async ready(...times) {

@@ -123,19 +123,25 @@ export class DiskPort {
 async function inject(daemon: DiskDaemon, step: FaultStep): Promise<Omit<Effect, 'step'>> {
   const { fault, files: glob } = step
   const files = glob === undefined ? {} : { glob }
-  const rule = async (asked: Promise<unknown>, phrase: string) => {
+  const ppm = 'sharePpm' in step ? step.sharePpm : undefined
+  const share = ppm === undefined ? {} : { ppm }
+  const rule = async (asked: Promise<unknown>, what: string) => {
     await asked
+    const phrase = ppm === undefined ? what : `${ppm / 1e4}% of ${what}`
     return { kind: 'rule', phrase: glob === undefined ? phrase : `${phrase} for ${glob}` } as const
   }
   const fail = (call: 'sync' | 'read' | 'write', limit = {}) =>
-    daemon.ask('fail', { fault, ...files, calls: [call], ...limit })
+    daemon.ask('fail', { fault, ...files, ...share, calls: [call], ...limit })
   switch (step.do) {
     case 'slow': {
       const { call = 'sync', delayUs } = step
-      return rule(daemon.ask('slow', { fault, ...files, calls: [call], delayUs }), `${call}s slower by ${delayUs} us`)
+      return rule(
+        daemon.ask('slow', { fault, ...files, ...share, calls: [call], delayUs }),
+        `${call}s slower by ${delayUs} us`,
+      )
     }
     case 'fail-sync':
-      return rule(fail('sync', { count: 1 }), 'the next sync fails')
+      return ppm ? rule(fail('sync'), 'syncs fail') : rule(fail('sync', { count: 1 }), 'the next sync fails')
     case 'fail-read':
       return rule(fail('read'), 'reads fail')
     case 'fail-write':

@@ -67,6 +67,9 @@ export type FuseCall = 'read' | FileCall
  */
 type Files = { readonly glob?: string }
 
+/** With `ppm`, a random share of these calls is hit. */
+type Calls = Files & { readonly calls: readonly FuseCall[]; readonly ppm?: number }
+
 /** A fault's id, chosen by the caller. Several commands may share it. The fault lasts until `reset`, even across a power loss. */
 type Fault = { readonly fault: number }
 
@@ -93,12 +96,12 @@ export type DiskCommands = {
   /** Sets whether the server is being killed. While it is, any signal ends a blocked or delayed file call without further effect. */
   killing: { takes: { readonly now: boolean }; gives: Nothing }
   /** Makes each of these calls take `delayUs` longer. Among several faults the longest delay applies. */
-  slow: { takes: Fault & Files & { readonly calls: readonly FuseCall[]; readonly delayUs: number }; gives: Nothing }
+  slow: { takes: Fault & Calls & { readonly delayUs: number }; gives: Nothing }
   /**
    * Fails the next `count` of these calls with EIO, or all of them without `count`. As on Linux, the pages of a failed
    * sync stay readable but never reach the disk, each open handle reports the failure once, and later syncs succeed.
    */
-  fail: { takes: Fault & Files & { readonly calls: readonly FuseCall[]; readonly count?: number }; gives: Nothing }
+  fail: { takes: Fault & Calls & { readonly count?: number }; gives: Nothing }
   /** Makes syncs succeed without making anything durable. */
   lie: { takes: Fault & Files; gives: Nothing }
   /** Fails with ENOSPC whatever needs a new block. Overwriting and writing into preallocated space still work. */

@@ -1,9 +1,14 @@
 /** Implements the faults that run a command in a server's own container, or kill some of its processes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf } from '../../../core/errors.ts'
-import { type InsideStep, type MishapOutcome, type Obstacle, Outcomes } from '../../../core/faults/mishaps.ts'
-import { noteSecret, PLACEHOLDER } from '../../../core/hide-secrets.ts'
-import { restoreSecrets } from '../../../core/secrets.ts'
+import {
+  type InsideStep,
+  type MishapOutcome,
+  type MishapStep,
+  type Obstacle,
+  Outcomes,
+} from '../../../core/faults/mishaps.ts'
+import { withSecretsNoted } from '../../../core/secrets.ts'
 import { execIn } from '../exec.ts'
 import { allDone } from '../in-turn.ts'
 import { withSeenSyncs } from '../lines/launchers.ts'
@@ -13,12 +18,14 @@ import { CONTAINER_KINDS } from '../rights.ts'
 import { engineOf, runOnce } from '../run-once.ts'
 import { printed } from './exec-port.ts'
 import { joining } from './joining.ts'
+import { runOffline } from './offline-command.ts'
 import { helperKind, type ProcessPort } from './process-port.ts'
 import { sharesProcesses } from './stop-signals.ts'
 
 const DEADLINE_MS = 120_000
 const KILLED = 137
 const NO_PROGRAM = [126, 127]
+const SHELL_SCRIPT = /(^|[ /])(a|ba|da)?sh -[a-z]*c /
 
 /**
  * Prints the ids of the server's processes that have the name in $0, and then kills them and waits for their end. The kernel cuts a name
@@ -45,7 +52,7 @@ export class InsidePort extends Outcomes {
     this.#processes = processes
   }
 
-  /** The engine runs no command in a dead container. The fault then stays unconfirmed, and the run continues. */
+  /** The engine runs no command in a paused container. The fault then stays unconfirmed, and the run continues. */
   async perform(step: InsideStep): Promise<void> {
     const act = async (node: DockerNode): Promise<void> => {
       const outcome = step.do === 'run' ? run(node, step.command) : this.#kill(node, step.name)
@@ -54,7 +61,12 @@ export class InsidePort extends Outcomes {
     await allDone(step.nodes.map((name) => act(nodeNamed(this.#nodes, name))))
   }
 
-  async obstacle(step: InsideStep, name: string): Promise<Obstacle | undefined> {
+  async obstacle(step: MishapStep, name: string): Promise<Obstacle | undefined> {
+    if (step.do === 'configure' && step.change.args.length > 0) {
+      const { Path, Args } = await nodeNamed(this.#nodes, name).server.inspect()
+      const why = 'its command line is a shell script, which would not pass more arguments on'
+      return SHELL_SCRIPT.test([Path, ...Args].join(' ')) ? { why, hint: 'Use `set` or `env`.' } : undefined
+    }
     if (step.do !== 'run' || step.command[0] !== 'sh') return undefined
     const tried = await execIn(nodeNamed(this.#nodes, name).server, ['sh', '-c', ':']).catch(() => undefined)
     if (!NO_PROGRAM.includes(tried?.exitCode ?? 0)) return undefined
@@ -81,19 +93,20 @@ export class InsidePort extends Outcomes {
   }
 }
 
-async function run({ server }: DockerNode, stored: readonly string[]): Promise<MishapOutcome> {
-  // Register the secrets that the command uses, since it may print one whose variable name does not look like that of a secret.
-  for (const [, name = ''] of stored.join(' ').matchAll(PLACEHOLDER)) noteSecret(name, process.env[name] ?? '')
-  const words = stored.map((word) => restoreSecrets(word, process.env))
-  const inspected = await server.inspect()
-  const command = withSeenSyncs(inspected, words)
-  const Env = pathOverride(inspected.Config.Env ?? [])
-  const result = await Promise.race([execIn(server, command, { Env }), sleep(DEADLINE_MS, undefined, { ref: false })])
+async function run(node: DockerNode, stored: readonly string[]): Promise<MishapOutcome> {
+  const inspected = await node.server.inspect()
+  const command = withSeenSyncs(
+    inspected,
+    stored.map((word) => withSecretsNoted(word, process.env)),
+  )
+  const variables = pathOverride(inspected.Config.Env ?? [])
+  const isOffline = !inspected.State.Running
+  const result = await (isOffline
+    ? runOffline(node, inspected, { command, variables, deadlineMs: DEADLINE_MS })
+    : Promise.race([execIn(node.server, command, { Env: variables }), sleep(DEADLINE_MS, undefined, { ref: false })]))
   if (result === undefined) return { holds: false, detail: `it still ran after ${DEADLINE_MS / 1000} s` }
-  return {
-    holds: result.exitCode === 0,
-    detail: [`exit code ${result.exitCode}`, printed(result)].filter(Boolean).join(': '),
-  }
+  const end = `exit code ${result.exitCode}${isOffline ? ' while the server was stopped' : ''}`
+  return { holds: result.exitCode === 0, detail: [end, printed(result)].filter(Boolean).join(': ') }
 }
 
 /** Puts the container's ORDEAL_EXEC_PATH in front of its PATH. A system cannot set PATH itself, because each image has its own. */

@@ -112,7 +112,7 @@ class Control {
   }
 
   static void addRule(const Request &request, Effect effect, unsigned kinds, int64_t amount) {
-    Rule rule{request.integer("fault", 0), effect, kinds, request.text("glob"), amount};
+    Rule rule{request.integer("fault", 0), effect, kinds, request.text("glob"), amount, request.integer("ppm", 1, MILLION, MILLION)};
     gate.rules.push_back(rule);
     gate.affected[rule.fault];
     // Cached pages would hide a fault of reads. A real kernel may evict them at any time.

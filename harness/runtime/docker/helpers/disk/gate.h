@@ -2,12 +2,15 @@
 // count or hold it. A call that has to wait is parked and answered later, so it holds up no other call.
 #pragma once
 #include <optional>
+#include <random>
 
 #include "last-calls.h"
 #include "seen-calls.h"
 
 // Without power, a call waits this long for its caller to be killed. The limit is for asynchronous I/O, which no signal ends.
 constexpr double KILL_MS = 5000;
+
+constexpr int64_t MILLION = 1000000;
 
 enum Effect { SLOW, FAIL, LIE, FULL, EFFECTS };
 
@@ -17,6 +20,10 @@ struct Rule {
   unsigned kinds;  // It has one bit for each kind of call.
   string glob;
   int64_t amount;  // This is the delay in microseconds, or the number of failures that are left.
+  int64_t ppm;     // The rule hits this share of the matching calls.
+  std::minstd_rand random{std::random_device()()};
+
+  bool drawsHit() { return int64_t(random() % MILLION) < ppm; }
 };
 
 struct Trigger {
@@ -82,7 +89,7 @@ class Gate {
   bool strikes(Effect effect, const Call &call) {
     bool hasStruck = false;
     for (Rule &rule : rules) {
-      if (!applies(rule, effect, call)) continue;
+      if (!applies(rule, effect, call) || !rule.drawsHit()) continue;
       affected[rule.fault][effect]++;
       hasStruck = true;
       if (effect == FAIL) rule.amount--;
@@ -133,8 +140,8 @@ class Gate {
   }
 
   void delay(Call &call) {
-    for (const Rule &rule : rules) {
-      if (!applies(rule, SLOW, call)) continue;
+    for (Rule &rule : rules) {
+      if (!applies(rule, SLOW, call) || !rule.drawsHit()) continue;
       affected[rule.fault][SLOW]++;
       call.delayedBy.insert(rule.fault);
       call.untilMs = std::max(call.untilMs, nowMs() + rule.amount / 1e3);

@@ -5,7 +5,7 @@ import { VersionPort } from '../../../../../harness/runtime/docker/admin/version
 
 const NODES = ['n1', 'n2']
 
-async function steps(count: number, changed: Partial<Versioning & NodeServers> = {}) {
+async function steps(count: number, changed: Partial<Versioning & NodeServers> = {}, members = undefined) {
   const log: string[] = []
   const running = new Map<string, string | undefined>()
   const cluster: Versioning & NodeServers = {
@@ -13,6 +13,7 @@ async function steps(count: number, changed: Partial<Versioning & NodeServers> =
     prepare: async (_, to) => void log.push(`prepare ${to}`),
     isDown: () => false,
     isRunning: async () => true,
+    changedVersion: (node) => running.get(node),
     kill: async () => {},
     async replace(node, { version, keepsData }) {
       running.set(node, version)
@@ -22,7 +23,7 @@ async function steps(count: number, changed: Partial<Versioning & NodeServers> =
     ...changed,
   }
   const timing = { timeoutMs: () => 0, retryMs: 1, signal: new AbortController().signal }
-  const port = new VersionPort(NODES, { from: 'old', to: 'new' }, cluster, cluster, timing)
+  const port = new VersionPort(NODES, { from: 'old', to: 'new' }, cluster, cluster, timing, members)
   let confirmed = 0
   for (let fault = 0; fault < count; fault++) {
     const step = { port: 'version', do: 'next', fault, nodes: NODES } as const
@@ -40,6 +41,17 @@ it('a rolling upgrade upgrades the nodes one by one, and then downgrades them ag
 it('a rolling upgrade does not begin while a node is down or the cluster is not prepared', async () => {
   expect(await steps(1, { isDown: (node) => node === 'n2' })).toEqual({ log: '', confirmed: 0 })
   expect(await steps(1, { prepare: () => Promise.reject(new Error('not yet')) })).toEqual({ log: '', confirmed: 0 })
+})
+
+it('a rolling upgrade waits for a member that is joining, and does not begin while one is removed', async () => {
+  const joining = { settle: async () => 'the members are not yet n1, n2', isRemoved: () => false }
+  const removed = { settle: async () => undefined, isRemoved: (node) => node === 'n2' }
+  for (const members of [joining, removed]) expect(await steps(1, {}, members)).toEqual({ log: '', confirmed: 0 })
+})
+
+it('a rolling upgrade skips a node that has got the new version in another way', async () => {
+  const changed = { changedVersion: (node) => (node === 'n1' ? 'new' : undefined) }
+  expect((await steps(1, changed)).log).toBe('n2 new')
 })
 
 it('a rolling upgrade stops at a node that does not report the new version', async () => {
