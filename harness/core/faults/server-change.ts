@@ -1,4 +1,5 @@
 /** Describes how the step `restart` makes a node's server differ from the one with which the cluster began. */
+import { assignmentsOf } from '../configuration.ts'
 import { UsageError } from '../errors.ts'
 import type { Json } from '../json.ts'
 
@@ -35,7 +36,7 @@ export function changeOf({ version, set, env, args = [] }: { readonly [name: str
 
 /** Variables and arguments can make a server run any program, so they count as a command. Returns undefined if there are none. */
 export function commandOfChange({ environment, args }: ServerChange): readonly string[] | undefined {
-  const variables = Object.entries(environment).map((pair) => pair.join('='))
+  const variables = assignmentsOf(environment)
   return variables.length + args.length === 0 ? undefined : [...variables, 'SERVER', ...args]
 }
 

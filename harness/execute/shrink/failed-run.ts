@@ -214,7 +214,7 @@ function stopsAt({ kind, name }: RunFinding, record: RunRecord, { system, worklo
   )
 }
 
-/** Returns true if the tries would have leaders' turns. One turn can take longer than all the rest of a try. */
+/** Returns true if a rerun would end by making each node the leader in turn, which can take longer than all the rest of it. */
 function hasTurns(run: PreparedRun): boolean {
   return run.system.runtime !== 'sim' && hidesReplicas(run, { hasLeader: run.system.leader !== undefined })
 }

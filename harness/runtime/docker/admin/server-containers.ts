@@ -37,9 +37,9 @@ export class ServerContainers implements NodeServers {
   readonly #killed = new Set<string>()
   readonly #paused = new Set<string>()
   readonly #partitions = new Set<number>()
-  /** The servers that have replaced a node's first one. */
+  /** For each node whose container was replaced, this holds the version, settings and arguments of its current server. */
   readonly #choices = new Map<string, ServerChoice>()
-  /** The servers that stopped nodes get at their next start. */
+  /** For each stopped node that a `restart` step has changed, this holds what its server gets at the next start. */
   readonly #pending = new Map<string, ServerChoice>()
   readonly #failure = new AbortController()
   #folder: Promise<string> | undefined
@@ -78,7 +78,7 @@ export class ServerContainers implements NodeServers {
           this.#note(step) // Steps begin in the order of the calls, but may end in another.
           return ports.perform(part)
         }
-        // A command may run for minutes, and may wait for another node's restart. So it only waits for a replacement that is under way.
+        // A plan's command may run for minutes, so it must not block the replacement of containers. It only waits for one that has begun.
         if (step.port === 'inside' && step.do === 'run')
           return inTurn(step.port, async () => {}).then(() => perform(step))
         if (step.do !== 'start' || !step.nodes.some((node) => this.#pending.has(node)))
